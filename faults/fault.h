@@ -95,7 +95,12 @@ using broker::Time;
     X(force_leader, administration, "the furthest replica goes on alone; the others rejoin")       \
     X(drill, administration, "an operator starts or repairs a copy of this broker, maybe wrongly") \
     X(request, administration, "a client sends this broker administrative or wrong requests")      \
-    X(heal, control, "ends one fault, or all faults, early")
+    X(heal, control, "ends one fault, or all faults, early")                                       \
+    X(member_crash, consumer, "a member of a group dies: it neither commits nor leaves")           \
+    X(member_leave, consumer, "a member closes gracefully and leaves its group")                   \
+    X(member_stall, consumer, "a member stalls; after its session it returns as a zombie")         \
+    X(member_resubscribe, consumer, "a member changes its subscription")                           \
+    X(group_admin, consumer, "an administrator inspects, changes or deletes a group")
 
 enum class FaultKind : std::uint8_t {
 #define BROKERSIM_FAULT_ENUMERATOR(name, group, text) name,
@@ -112,7 +117,7 @@ constexpr std::string_view name_of(FaultKind kind) {
     return fault_kind_names[static_cast<std::size_t>(kind)];
 }
 
-/// "process", "clock", "network", "disk", "administration" or "control".
+/// "process", "clock", "network", "disk", "administration", "control" or "consumer".
 constexpr std::string_view group_of(FaultKind kind) {
     constexpr std::array groups = {
 #define BROKERSIM_FAULT_GROUP(name, group, text) std::string_view{#group},
@@ -167,17 +172,28 @@ enum class TargetKind : std::uint8_t {
     former_leader,  // the broker that led a partition before its present leader
     source,         // the broker on which the event of the trigger happened; of an event
                     // of a fault, the first broker of that fault
+    coordinator,    // the broker that coordinates the group `id`
+    member,         // of the group `id`: `number`, or a random running one if that is 0
+    members,        // of the group `id`, all of them
 };
 struct Target {
     TargetKind kind = TargetKind::one;
-    std::uint32_t number = 0;     // node, client: from 1
+    std::uint32_t number = 0;     // node, client, member: from 1
     bool consumer = false;        // client
     std::uint32_t partition = 0;  // of a role: partition id
-    std::string id;               // same
+    std::string id;               // same: a fault; coordinator, member, members: a group
     std::string text;             // as written in the scenario, for reports
 
     friend bool operator==(const Target&, const Target&) = default;
 };
+
+constexpr bool names_members(const Target& target) {
+    return target.kind == TargetKind::member || target.kind == TargetKind::members;
+}
+constexpr bool names_clients(const Target& target) {
+    return target.kind == TargetKind::clients || target.kind == TargetKind::client ||
+           names_members(target);
+}
 
 /// Shapes of a network partition other than explicit groups.
 enum class Shape : std::uint8_t {
@@ -291,6 +307,26 @@ enum class AfterMove : std::uint8_t {
     wait,     // lists the moves until it is over
     cancel,   //
     replace,  // asks for other replicas
+};
+
+/// The state of a member that a fault waits for.
+enum class MemberPhase : std::uint8_t { any, joining, syncing, handling, committing };
+
+/// The part of a member that stalls.
+enum class StallPart : std::uint8_t {
+    process,   // everything, as under SIGSTOP
+    handling,  // the application; heartbeats go on
+    sync,      // it heartbeats, but sends no SyncGroup
+};
+
+enum class GroupAction : std::uint8_t {
+    any,  // a random one of the others
+    list,
+    describe,
+    delete_group,
+    set_offsets,
+    remove_member,
+    wrong_join,  // a stranger sends requests of members, which the coordinator must refuse
 };
 
 /// How many operations fail.
@@ -435,6 +471,11 @@ struct Element {
     std::uint32_t requests = 1;                   // request: how many go to each target
     AfterMove then = AfterMove::wait;             // changes of voters; any other one reassigns
     Duration then_after;
+    MemberPhase phase = MemberPhase::any;         // faults of members
+    StallPart part = StallPart::process;          // member_stall
+    bool replaced = false;                        // member_stall: a new instance starts meanwhile
+    GroupAction group_action = GroupAction::any;  // group_admin
+    std::string consumer_group;                   // group_admin; empty: a random one
 };
 
 /// Whether it may have no target: random, or a random plan that was saved as a script.

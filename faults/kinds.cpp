@@ -91,6 +91,11 @@ constexpr KindRules rules[] = {
     {K::drill, brokers, P::every, false, false, "action", W::no, D::none},
     {K::request, brokers, P::every, false, false, "asks requests", W::no, D::none},
     {K::heal, none, P::never, false, false, "fault", W::no, D::none},
+    {K::member_crash, members, P::every, true, false, "phase", W::no, D::none},
+    {K::member_leave, members, P::every, true, false, "phase", W::no, D::none},
+    {K::member_stall, members, P::every, true, false, "phase part replaced", W::no, D::none},
+    {K::member_resubscribe, members, P::every, true, false, "phase", W::no, D::none},
+    {K::group_admin, none, P::every, false, false, "action group", W::no, D::none},
 };
 static_assert(std::size(rules) == fault_kind_count);
 

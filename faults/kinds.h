@@ -16,6 +16,7 @@ enum class TargetUse : std::uint8_t {
     brokers,  // one or more brokers
     links,    // messages from or to these brokers; without a target all links
     clients,  // one client or all clients
+    members,  // one member or all members of a consumer group
 };
 
 /// How `random` places faults of a kind.

@@ -63,6 +63,8 @@ std::string_view target_word(TargetUse use) {
             return "links";
         case TargetUse::clients:
             return "clients";
+        case TargetUse::members:
+            return "members";
     }
     return "";
 }

@@ -45,6 +45,10 @@ struct FaultScene : FaultReach {
     [[nodiscard]] Time until() const {
         return element.lasts ? now() + *element.lasts : Time::never();
     }
+    /// Whether the partition holds the committed offsets of groups, which no fault deletes.
+    [[nodiscard]] bool holds_offsets(std::uint32_t partition) const {
+        return members != nullptr && partition == members->offsets_partition();
+    }
     /// Starts a host that is down, unless another fault keeps it down. Returns whether it did.
     bool restart(std::uint32_t host) const {
         return !downtimes.keep_down(host) && processes.start(host);
@@ -166,6 +170,8 @@ std::unique_ptr<ActiveFault> make_forced_reconfiguration();
 std::unique_ptr<ActiveFault> make_forced_leader();
 std::unique_ptr<ActiveFault> make_drill();
 std::unique_ptr<ActiveFault> make_requests();
+std::unique_ptr<ActiveFault> make_member_fault(FaultKind kind);
+std::unique_ptr<ActiveFault> make_group_administration();
 std::unique_ptr<ActiveFault> make_disk_error(FaultKind kind);
 std::unique_ptr<ActiveFault> make_damage(FaultKind kind);
 

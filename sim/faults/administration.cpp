@@ -279,8 +279,14 @@ public:
         std::uint32_t partition = element.target.partition;
         if (element.partition) {
             partition = *element.partition;
+        } else if (element.target.kind == TargetKind::coordinator && scene.members != nullptr) {
+            partition = scene.members->offsets_partition();
         } else if (!has_partition(element.target)) {
-            const std::vector<std::uint32_t>& existing = scene.topics.existing_partitions();
+            std::vector<std::uint32_t> existing = scene.topics.existing_partitions();
+            if (element.kind == FaultKind::delete_records) {
+                std::erase_if(existing,
+                              [&](std::uint32_t one) { return scene.holds_offsets(one); });
+            }
             if (existing.empty()) {
                 return false;
             }

@@ -16,7 +16,7 @@ public:
     ClientControl& operator=(const ClientControl&) = delete;
     virtual ~ClientControl() = default;
 
-    /// Clients are numbered producers first, then consumers, then the harness's own.
+    /// Clients are numbered producers first, then consumers, members and the harness's own.
     [[nodiscard]] virtual std::uint32_t count() const = 0;
     [[nodiscard]] virtual std::uint32_t producers_count() const = 0;
     /// Breaks the client's connections that have requests in flight, and returns their number.

@@ -22,7 +22,11 @@ std::uint64_t io_count(const Trigger& trigger, const ClusterView& cluster, std::
 
 StepWatcher armed_watcher(std::uint32_t number, const Element& element) {
     StepWatcher watcher{.element = number};
-    if (!element.trigger.counts_operations()) {
+    // A fault of members without `arm` looks after every step of a broker: each phase of a member
+    // begins or ends with a request.
+    bool const awaits_work = element.trigger.kind == Trigger::Kind::arm ||
+                             rules_of(element.kind).target != TargetUse::members;
+    if (awaits_work && !element.trigger.counts_operations()) {
         watcher.waits_for = bit_of(element.trigger.on);
     }
     TargetKind const role = element.target.kind;
@@ -33,6 +37,12 @@ StepWatcher armed_watcher(std::uint32_t number, const Element& element) {
         watcher.needs_leader = element.target.partition;
     }
     return watcher;
+}
+
+/// Whether the fault strikes members, and none that it may strike is in its phase now.
+bool lacks_member(const Element& element, const MemberControl* members) {
+    return rules_of(element.kind).target == TargetUse::members && members != nullptr &&
+           members->candidates(element.target, element.phase).empty();
 }
 
 }  // namespace
@@ -133,7 +143,8 @@ void FaultEngine::on_fire(std::uint32_t element) {
     // for a write.
     bool const needs_work = rules_of(state.element.kind).waits == Waits::always;
     if (state.element.trigger.kind == Trigger::Kind::arm ||
-        (needs_work && is_by_chance(state.element))) {
+        (needs_work && is_by_chance(state.element)) ||
+        lacks_member(state.element, reach_.members)) {
         state.io_before.clear();
         for (std::uint32_t host = 0; host < reach_.cluster.brokers(); ++host) {
             state.io_before.push_back(io_count(state.element.trigger, reach_.cluster, host));
@@ -169,13 +180,14 @@ bool FaultEngine::try_armed(std::uint32_t element, std::uint32_t host) {
     // Resolve the fault's target again on each attempt, because roles change. The target `one`
     // accepts any broker that has the awaited work in flight.
     const Target& target = state.element.target;
-    std::vector<std::uint32_t> hosts = target.kind == TargetKind::one
+    std::vector<std::uint32_t> hosts = target.kind == TargetKind::one || names_members(target)
                                            ? std::vector{host}
                                            : finder(state.random, state.source).hosts(target);
-    if (std::ranges::find(hosts, host) == hosts.end()) {
+    if (std::ranges::find(hosts, host) == hosts.end() ||
+        lacks_member(state.element, reach_.members)) {
         return false;
     }
-    if (rules_of(state.element.kind).target != TargetUse::none) {
+    if (rules_of(state.element.kind).target != TargetUse::none && !names_members(target)) {
         state.hosts = std::move(hosts);
     }
     watchers_.remove(element);

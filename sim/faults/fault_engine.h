@@ -126,8 +126,12 @@ private:
     void finish(std::uint32_t element, Told told = Told::yes);
     FaultScene scene_of(std::uint32_t element);
     TargetFinder finder(broker::Random& random, std::optional<std::uint32_t> source = {}) {
-        return {reach_.cluster, reach_.clients, random,
-                [this](const std::string& id) { return resolved(id); }, source};
+        return {reach_.cluster,
+                reach_.clients,
+                reach_.members,
+                random,
+                [this](const std::string& id) { return resolved(id); },
+                source};
     }
     void settle(const FaultScene& scene);
     /// Ends the active fault with this id, or all if `id` is empty. Returns whether any was ended.

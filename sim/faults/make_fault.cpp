@@ -103,6 +103,13 @@ std::unique_ptr<ActiveFault> make_fault(FaultKind kind) {
         case FaultKind::wipe:
         case FaultKind::replace:
             return make_damage(kind);
+        case FaultKind::member_crash:
+        case FaultKind::member_leave:
+        case FaultKind::member_stall:
+        case FaultKind::member_resubscribe:
+            return make_member_fault(kind);
+        case FaultKind::group_admin:
+            return make_group_administration();
         case FaultKind::heal:
             break;
     }

@@ -9,6 +9,7 @@
 #include "sim/faults/disk_control.h"
 #include "sim/faults/drill_control.h"
 #include "sim/faults/machine_control.h"
+#include "sim/faults/member_control.h"
 #include "sim/faults/process_control.h"
 #include "sim/faults/topic_control.h"
 
@@ -25,6 +26,7 @@ struct FaultReach {
     ClientControl& clients;
     VirtualNetwork& network;
     Scheduler& scheduler;
+    MemberControl* members = nullptr;  // nullptr: the run has none
 };
 
 }  // namespace brokersim

@@ -45,6 +45,12 @@ std::vector<std::uint32_t> TargetFinder::followers(const Target& target) const {
     return hosts;
 }
 
+std::optional<std::uint32_t> TargetFinder::coordinator(const Target& target) const {
+    std::optional<std::uint32_t> const group =
+        groups_ != nullptr ? groups_->group_named(target.id) : std::nullopt;
+    return group ? groups_->coordinator_of(*group, cluster_) : std::nullopt;
+}
+
 std::vector<std::uint32_t> TargetFinder::one_of(std::vector<std::uint32_t> hosts) const {
     if (hosts.size() > 1) {
         std::uint64_t const at = random_.below(hosts.size());
@@ -116,8 +122,15 @@ std::vector<std::uint32_t> TargetFinder::hosts(const Target& target) const {
                 hosts.push_back(*source_);
             }
             break;
+        case TargetKind::coordinator:
+            if (std::optional<std::uint32_t> const host = coordinator(target)) {
+                hosts.push_back(*host);
+            }
+            break;
         case TargetKind::clients:
         case TargetKind::client:
+        case TargetKind::member:
+        case TargetKind::members:
         case TargetKind::rest:
             break;
     }
@@ -155,7 +168,23 @@ std::vector<std::uint32_t> TargetFinder::members(const Target& target) const {
         }
         return members;
     }
+    if (names_members(target)) {
+        members = group_members(target, MemberPhase::any);
+        for (std::uint32_t& member : members) {
+            member = cluster_.brokers() + groups_->client_of(member);
+        }
+        return members;
+    }
     return hosts(target);
+}
+
+std::vector<std::uint32_t> TargetFinder::group_members(const Target& target,
+                                                       MemberPhase phase) const {
+    if (groups_ == nullptr) {
+        return {};
+    }
+    std::vector<std::uint32_t> found = groups_->candidates(target, phase);
+    return target.kind == TargetKind::members ? found : one_of(std::move(found));
 }
 
 }  // namespace brokersim

@@ -51,7 +51,10 @@ private:
     /// Chooses the topic to delete. A random fault never deletes the last topic: nothing would be
     /// left to test.
     void choose(FaultScene& scene) {
-        std::vector<std::uint32_t> const existing = scene.topics.existing_topics();
+        std::vector<std::uint32_t> existing = scene.topics.existing_topics();
+        std::erase_if(existing, [&](std::uint32_t one) {
+            return scene.holds_offsets(scene.topics.partitions_of(one).front());
+        });
         std::optional<std::uint32_t> topic = scene.topics.topic_named(scene.element.topic);
         if (scene.element.topic.empty() && existing.size() > 1) {
             topic = existing[scene.random.below(existing.size())];

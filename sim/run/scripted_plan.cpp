@@ -7,6 +7,8 @@
 
 #include <fmt/core.h>
 
+#include <algorithm>
+
 namespace brokersim {
 namespace {
 
@@ -66,6 +68,13 @@ Scenario with_script(const Scenario& scenario, const std::vector<Element>& plan,
     for (std::size_t topic = 0; topic < scripted.cluster.topics.size(); ++topic) {
         scripted.cluster.topics[topic].partitions =
             Distribution::fixed(drawn.topics[topic].partitions);
+    }
+    if (!scenario.workload.group.empty()) {
+        Distribution& members =
+            scenario.workload.members ? *scripted.workload.members : scripted.workload.consumers;
+        members = Distribution::fixed(std::ssize(drawn.members));
+        scripted.workload.groups =
+            Distribution::fixed(std::max<std::int64_t>(std::ssize(drawn.groups), 1));
     }
     scripted.run.warm_up = Distribution::fixed(drawn.warm_up.nanoseconds());
     scripted.run.virtual_time = Distribution::fixed(drawn.virtual_time.nanoseconds());

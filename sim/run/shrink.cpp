@@ -8,6 +8,7 @@
 #include "sim/run/shrink_time.h"
 
 #include <algorithm>
+#include <initializer_list>
 #include <span>
 #include <utility>
 
@@ -15,6 +16,18 @@ namespace brokersim {
 namespace {
 
 using Grow = Candidates::Grow;
+
+void reset_to_defaults(Candidates& candidates,
+                       std::initializer_list<Distribution WorkloadSpec::*> fields) {
+    WorkloadSpec const plain;
+    for (Distribution WorkloadSpec::* const field : fields) {
+        if (!(candidates.best().workload.*field == plain.*field)) {
+            Scenario plainer = candidates.best();
+            plainer.workload.*field = plain.*field;
+            candidates.attempt(plainer);
+        }
+    }
+}
 
 void reduce_plan(Candidates& candidates) {
     minimised(candidates.best().faults.script, candidates,
@@ -73,6 +86,44 @@ void reduce_workload(Candidates& candidates) {
     });
 }
 
+void reduce_groups(Candidates& candidates) {
+    RunConfig const config = draw_run(candidates.best(), candidates.seed());
+    if (config.members.empty()) {
+        return;
+    }
+    reduce_number(candidates, 1, std::ssize(config.groups),
+                  [](Scenario& scenario, std::int64_t value) {
+                      scenario.workload.groups = Distribution::fixed(value);
+                  });
+    reduce_number(candidates, 0, std::ssize(config.members),
+                  [](Scenario& scenario, std::int64_t value) {
+                      scenario.workload.members = Distribution::fixed(value);
+                  });
+}
+
+/// Resets the keys of members to their defaults, or drops them all if no member is left.
+void reduce_member_noise(Candidates& candidates) {
+    if (candidates.best().workload.group.empty()) {
+        return;
+    }
+    Scenario plainer = candidates.best();
+    if (plainer.workload.member_count().largest() == 0) {
+        plainer.workload.group.clear();
+        candidates.attempt_same_seed(plainer);
+        return;
+    }
+    if (plainer.workload.heartbeat_every) {
+        plainer.workload.heartbeat_every.reset();
+        candidates.attempt(plainer);
+    }
+    reset_to_defaults(
+        candidates,
+        {&WorkloadSpec::assignor, &WorkloadSpec::member_client, &WorkloadSpec::static_member,
+         &WorkloadSpec::session_timeout, &WorkloadSpec::max_poll_interval, &WorkloadSpec::commit,
+         &WorkloadSpec::commit_every, &WorkloadSpec::offset_reset, &WorkloadSpec::poll_records,
+         &WorkloadSpec::join_after, &WorkloadSpec::handling_time});
+}
+
 void reduce_cluster(Candidates& candidates) {
     if (candidates.best().cluster.topics.size() > 1) {
         minimised(candidates.best().cluster.topics, candidates,
@@ -118,7 +169,6 @@ void reduce_noise(Candidates& candidates) {
                   return candidates.attempt(candidate, Grow::yes);
               });
     ClusterSpec const plain_cluster;
-    WorkloadSpec const plain_workload;
     Scenario candidate = candidates.best();
     candidate.cluster.latency = plain_cluster.latency;
     candidate.cluster.client_latency = plain_cluster.client_latency;
@@ -126,35 +176,30 @@ void reduce_noise(Candidates& candidates) {
     candidate.cluster.disk_sync = plain_cluster.disk_sync;
     candidate.cluster.disk_read.reset();
     candidates.attempt(candidate, Grow::yes);
-    for (Distribution WorkloadSpec::* const field : {&WorkloadSpec::payload,
-                                                     &WorkloadSpec::payload_content,
-                                                     &WorkloadSpec::batch_records,
-                                                     &WorkloadSpec::linger,
-                                                     &WorkloadSpec::max_in_flight,
-                                                     &WorkloadSpec::first_sequence,
-                                                     &WorkloadSpec::timestamps,
-                                                     &WorkloadSpec::record_age,
-                                                     &WorkloadSpec::compression,
-                                                     &WorkloadSpec::pause_for,
-                                                     &WorkloadSpec::retry_backoff,
-                                                     &WorkloadSpec::retry_budget,
-                                                     &WorkloadSpec::request_timeout,
-                                                     &WorkloadSpec::ack_timeout,
-                                                     &WorkloadSpec::delivery_timeout,
-                                                     &WorkloadSpec::fetch_bytes,
-                                                     &WorkloadSpec::fetch_min_bytes,
-                                                     &WorkloadSpec::reread_after,
-                                                     &WorkloadSpec::lookup_every,
-                                                     &WorkloadSpec::mixed_versions,
-                                                     &WorkloadSpec::partitions_per_request,
-                                                     &WorkloadSpec::acks,
-                                                     &WorkloadSpec::idempotent}) {
-        if (!(candidates.best().workload.*field == plain_workload.*field)) {
-            Scenario plainer = candidates.best();
-            plainer.workload.*field = plain_workload.*field;
-            candidates.attempt(plainer);
-        }
-    }
+    reset_to_defaults(candidates, {&WorkloadSpec::payload,
+                                   &WorkloadSpec::payload_content,
+                                   &WorkloadSpec::batch_records,
+                                   &WorkloadSpec::linger,
+                                   &WorkloadSpec::max_in_flight,
+                                   &WorkloadSpec::first_sequence,
+                                   &WorkloadSpec::timestamps,
+                                   &WorkloadSpec::record_age,
+                                   &WorkloadSpec::compression,
+                                   &WorkloadSpec::pause_for,
+                                   &WorkloadSpec::retry_backoff,
+                                   &WorkloadSpec::retry_budget,
+                                   &WorkloadSpec::request_timeout,
+                                   &WorkloadSpec::ack_timeout,
+                                   &WorkloadSpec::delivery_timeout,
+                                   &WorkloadSpec::fetch_bytes,
+                                   &WorkloadSpec::fetch_min_bytes,
+                                   &WorkloadSpec::reread_after,
+                                   &WorkloadSpec::lookup_every,
+                                   &WorkloadSpec::mixed_versions,
+                                   &WorkloadSpec::partitions_per_request,
+                                   &WorkloadSpec::acks,
+                                   &WorkloadSpec::idempotent});
+    reduce_member_noise(candidates);
 }
 
 /// Replaces values that are drawn per run by fixed numbers; else another seed would change them.
@@ -165,6 +210,9 @@ Scenario with_fixed_draws(const Scenario& scenario, std::uint64_t seed) {
     fixed.workload.producers =
         Distribution::fixed(static_cast<std::int64_t>(config.producers.size()));
     fixed.workload.consumers = Distribution::fixed(config.consumers);
+    if (!fixed.workload.group.empty()) {
+        fixed.workload.members = Distribution::fixed(std::ssize(config.members));
+    }
     fixed.run.warm_up = Distribution::fixed(config.warm_up.nanoseconds());
     fixed.run.virtual_time = Distribution::fixed(config.virtual_time.nanoseconds());
     if (fixed.workload.steps.empty()) {
@@ -272,6 +320,7 @@ ShrinkResult shrink(const Scenario& scenario, const std::vector<Element>& plan, 
         place_faults(candidates);
         shorten_gaps(candidates);
         reduce_workload(candidates);
+        reduce_groups(candidates);
         reduce_cluster(candidates);
         reduce_time(candidates);
         reduce_noise(candidates);

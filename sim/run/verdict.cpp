@@ -120,6 +120,9 @@ void collect_faults(const std::vector<ElementState>& elements, RunResult& result
         for (std::uint32_t const host : state.hosts) {
             line.target += fmt::format("{}n{}", line.target.empty() ? "" : ",", host + 1);
         }
+        if (names_members(element.target)) {
+            line.target = element.target.text;
+        }
         result.faults.push_back(std::move(line));
         auto at = std::find_if(result.fault_counts.begin(), result.fault_counts.end(),
                                [&](const FaultCount& c) { return c.kind == element.kind; });

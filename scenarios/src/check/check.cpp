@@ -11,6 +11,7 @@ void check_meaning(Findings& findings, const JsonValue& root, const Scenario& sc
     check_disks(m);
     check_topics(m);
     check_workload(m);
+    check_consumer_groups(m);
     check_tuning(m);
     check_ids(m);
     check_script(m);

@@ -22,6 +22,7 @@ void check_contact(Meaning& m, const Target& target, const std::string& at) {
         case TargetKind::lagging:
         case TargetKind::tiebreaker:
         case TargetKind::former_leader:
+        case TargetKind::coordinator:
             check_target_exists(m, target, at);
             return;
         case TargetKind::minority:
@@ -32,6 +33,8 @@ void check_contact(Meaning& m, const Target& target, const std::string& at) {
         case TargetKind::voters:
         case TargetKind::clients:
         case TargetKind::client:
+        case TargetKind::member:
+        case TargetKind::members:
         case TargetKind::same:
         case TargetKind::source:
         case TargetKind::rest:

@@ -121,7 +121,9 @@ void check_same(Meaning& m, const Target& target, const std::string& at) {
     if (use == TargetUse::links && other->target.kind == TargetKind::all && !is_armed) {
         warn_of_key(m, at, "this matches no broker: that fault acts on all links",
                     R"(write "all")");
-    } else if (use == TargetUse::clients && !(is_armed && other->target.kind == TargetKind::same)) {
+    } else if (use == TargetUse::members || other->kind == FaultKind::group_admin ||
+               (use == TargetUse::clients &&
+                !(is_armed && other->target.kind == TargetKind::same))) {
         warn_of_key(m, at, "this matches no broker: that fault acts on clients", "name a broker");
     } else if (other->kind == FaultKind::heal) {
         warn_of_key(m, at, "this matches no broker: a heal has no target",

@@ -107,6 +107,7 @@ void check_groups(Meaning& m, const Element& element, const std::string& at) {
     std::vector<std::string> seen;
     std::int64_t nodes = 0;
     bool rest = false;
+    bool members = false;
     for (std::size_t i = 0; i < element.groups.size(); ++i) {
         for (std::size_t j = 0; j < element.groups[i].size(); ++j) {
             const Target& target = element.groups[i][j];
@@ -118,7 +119,11 @@ void check_groups(Meaning& m, const Element& element, const std::string& at) {
             seen.push_back(target.text);
             nodes += target.kind == TargetKind::node ? 1 : 0;
             rest = rest || target.kind == TargetKind::rest || target.kind == TargetKind::all;
+            members = members || names_members(target);
         }
+    }
+    if (members) {
+        return;  // a member may be cut off from some brokers, or from all of them
     }
     if (contains(seen, "all") && seen.size() > 1 &&
         !(seen.size() == 2 && contains(seen, "clients"))) {
@@ -147,6 +152,7 @@ void check_target_exists(Meaning& m, const Target& target, const std::string& at
                 fmt::format("{} does not exist: this scenario may have only {}", target.text,
                             clients.smallest()));
     }
+    check_group_target(m, target, at);
 }
 
 void check_trigger(Meaning& m, const Trigger& trigger, const std::vector<DrawnField>& drawn,
@@ -171,6 +177,8 @@ void check_trigger(Meaning& m, const Trigger& trigger, const std::vector<DrawnFi
         return;
     }
     late(trigger.not_before, at + "/when/not_before");
+    check_group_event(m, trigger.event, at + "/when/event");
+    check_offsets_partition(m, trigger.partition_text, at + "/when/partition");
     if (trigger.not_after && *trigger.not_after < trigger.not_before) {
         m.error(at + "/when/not_after", "SCN206",
                 "not_after is before not_before, so no event counts");
@@ -180,8 +188,7 @@ void check_trigger(Meaning& m, const Trigger& trigger, const std::vector<DrawnFi
         if (trigger.event == "step_done") {
             m.error(at + "/when/target", "SCN224",
                     "event \"step_done\" does not belong to a broker", "remove the target");
-        } else if (trigger.target->kind == TargetKind::client ||
-                   trigger.target->kind == TargetKind::clients) {
+        } else if (names_clients(*trigger.target)) {
             m.findings.warn(m.span(at + "/when/target"), at + "/when/target", "SCN109",
                             "this never fires: events belong to brokers, not to clients",
                             "remove the target");
@@ -282,6 +289,7 @@ std::int64_t fewest_matched(Meaning& m, const Target& target) {
         case TargetKind::lagging:
         case TargetKind::tiebreaker:
         case TargetKind::former_leader:
+        case TargetKind::coordinator:
         case TargetKind::source:
             return 1;
         case TargetKind::minority_third:
@@ -290,6 +298,8 @@ std::int64_t fewest_matched(Meaning& m, const Target& target) {
         case TargetKind::voters:
         case TargetKind::clients:
         case TargetKind::client:
+        case TargetKind::member:
+        case TargetKind::members:
         case TargetKind::same:
         case TargetKind::rest:
             break;

@@ -40,6 +40,12 @@ void check_disks(Meaning& m);
 void check_topics(Meaning& m);
 void check_workload(Meaning& m);
 void check_tuning(Meaning& m);
+// Checks of consumer groups.
+void check_consumer_groups(Meaning& m);
+/// Each reports a reference to a group, a member or the offsets topic that some run lacks.
+void check_group_target(Meaning& m, const Target& target, const std::string& at);
+void check_group_event(Meaning& m, std::string_view event, const std::string& at);
+void check_offsets_partition(Meaning& m, std::string_view partition, const std::string& at);
 // Checks of the faults.
 void check_ids(Meaning& m);
 void check_script(Meaning& m);

@@ -129,11 +129,14 @@ std::string_view target_text(TargetUse use) {
             return "target: brokers (n1, one, minority, minority_third, majority, all, "
                    "leader(t/p), "
                    "follower(t/p), followers(t/p), voters(t/p), candidate(t/p), learner(t/p), "
-                   "lagging(t/p), tiebreaker(t/p), former_leader(t/p), same(id), source)";
+                   "lagging(t/p), tiebreaker(t/p), former_leader(t/p), coordinator(g), same(id), "
+                   "source)";
         case TargetUse::links:
             return "target: messages from and to these brokers; default: all links";
         case TargetUse::clients:
-            return "target: clients, client(p1), client(c1)";
+            return "target: clients, client(p1), client(c1), member(g), member(g/1), members(g)";
+        case TargetUse::members:
+            return "target: member(g) for a random member of the group g, member(g/1), members(g)";
     }
     return "";
 }

@@ -320,7 +320,7 @@ std::string kind_needs() {
     std::vector<std::string_view> aimed;
     std::vector<std::string_view> shaped;
     for (const KindRules& rules : kind_rules()) {
-        if (rules.target == TargetUse::brokers) {
+        if (rules.target == TargetUse::brokers || rules.target == TargetUse::members) {
             aimed.push_back(name_of(rules.kind));
         }
         if (rules.topology) {
@@ -429,6 +429,7 @@ std::string definitions() {
                  "^(one|minority|minority_third|majority|all|clients|source|rest|n[1-9][0-9]{0,5}"
                  "|(leader|follower|followers|voters|candidate|learner|lagging|tiebreaker"
                  "|former_leader)\\([\\s\\S]*/(0|[1-9][0-9]{0,5})\\)"
+                 "|(coordinator|member|members)\\([^/]+\\)|member\\([^/]+/[1-9][0-9]{0,5}\\)"
                  "|client\\([pc][1-9][0-9]{0,5}\\)|same\\([\\s\\S]+\\))$")});
 }
 

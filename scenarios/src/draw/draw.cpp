@@ -132,6 +132,50 @@ void draw_clients(Draws& draws, const WorkloadSpec& workload, RunConfig& run) {
     }
     draw(run, Pass::usual);
     run.partitions_per_request = common.partitions_per_request;
+    if (!workload.group.empty() && !workload.members) {
+        run.consumers = 0;  // they are the members
+    }
+}
+
+/// Returns the number of members. If they are the consumers, draw_clients() records the value.
+std::uint32_t draw_member_count(Draws& draws, const WorkloadSpec& workload, std::uint64_t seed) {
+    Draws unrecorded{seed};
+    return static_cast<std::uint32_t>(
+        workload.members ? draw_key(draws, "workload", "members", *workload.members)
+                         : draw_key(unrecorded, "workload", "consumers", workload.consumers));
+}
+
+void add_offsets_topic(RunConfig& run) {
+    run.offsets_partition = 0;
+    for (const broker::TopicConfig& topic : run.topics) {
+        *run.offsets_partition += topic.partitions;
+    }
+    run.topics.push_back({.name = std::string{offsets_topic_name},
+                          .replication_factor = run.topics.front().replication_factor,
+                          .min_insync_replicas = run.topics.front().min_insync_replicas});
+}
+
+void draw_groups(Draws& draws, const WorkloadSpec& workload, RunConfig& run) {
+    std::uint32_t const members =
+        workload.group.empty() ? 0 : draw_member_count(draws, workload, run.seed);
+    if (members == 0) {
+        return;
+    }
+    auto const groups = std::min(members, static_cast<std::uint32_t>(draw_key(
+                                              draws, "workload", "groups", workload.groups)));
+    for (std::uint32_t i = 0; i < groups; ++i) {
+        GroupConfig& group = run.groups.emplace_back(GroupConfig{.name = workload.group_name(i)});
+        draw_keys(draws, "/workload", key_tables::workload_keys, workload, group, i);
+    }
+    for (std::uint32_t i = 0; i < members; ++i) {
+        MemberConfig& member = run.members.emplace_back(MemberConfig{.group = i % groups});
+        draw_keys(draws, "/workload", key_tables::workload_keys, workload, member, i);
+        if (!workload.heartbeat_every) {
+            member.heartbeat_every = member.session_timeout / 6;
+        }
+        member.max_poll_interval = std::max(member.max_poll_interval, member.session_timeout);
+    }
+    add_offsets_topic(run);
 }
 
 /// Converts a rate per 1000 s to nanoseconds between messages.
@@ -275,6 +319,8 @@ void draw_plan(Draws& draws, const Scenario& scenario, RunConfig& run) {
             phase.replicas.push_back(topic.replication_factor);
         }
     }
+    phase.groups = run.groups;
+    phase.members = run.members;
     for (const RandomFault& fault : scenario.faults.random) {
         draw_random_fault(draws, fault, phase, run.plan);
     }
@@ -352,6 +398,7 @@ RunConfig draw_run(const Scenario& scenario, std::uint64_t seed) {
     draw_keys(draws, "/run", key_tables::run_keys, scenario.run, run);
     draw_keys(draws, "/cluster/network", key_tables::network_keys, scenario.cluster, run);
     draw_topics(draws, scenario.cluster, run);
+    draw_groups(draws, scenario.workload, run);
     draw_clocks(draws, scenario.cluster, run);
     draw_starts(draws, scenario.cluster, run);
     draw_tuning(draws, scenario, run);

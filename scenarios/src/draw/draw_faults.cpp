@@ -2,6 +2,7 @@
 #include "faults/kinds.h"
 #include "scenarios/src/draw/draw_streams.h"
 #include "scenarios/src/format/scalar.h"
+#include "scenarios/src/format/targets.h"
 
 #include <fmt/format.h>
 
@@ -14,13 +15,15 @@ namespace {
 
 constexpr std::array work_in_flight = {ArmOn::write, ArmOn::sync, ArmOn::group_window};
 
-Target default_target(const RandomFault& fault) {
+Target default_target(const RandomFault& fault, const FaultPhase& phase) {
     switch (rules_of(fault.kind).target) {
         case TargetUse::none:
         case TargetUse::links:
             return {.kind = TargetKind::all, .text = "all"};
         case TargetUse::clients:
             return {.kind = TargetKind::clients, .text = "clients"};
+        case TargetUse::members:
+            return group_target(TargetKind::member, phase.groups.front().name);
         case TargetUse::brokers:
             break;
     }
@@ -160,7 +163,7 @@ void draw_random_fault(Draws& draws, const RandomFault& fault, const FaultPhase&
     Element common = fault.arguments;
     common.kind = fault.kind;
     common.scripted = false;
-    common.target = default_target(fault);
+    common.target = default_target(fault, phase);
     common.direction = fault.direction;
     if (rules.placement == Placement::per_message) {
         Element element = common;

@@ -6,6 +6,7 @@
 #include "scenarios/src/format/run_config.h"
 
 #include <cstdint>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -49,6 +50,8 @@ struct FaultPhase {
     bool unsafe_wipe = false;             // whether a wiped disk may keep its identity
     std::vector<std::string> partitions;  // by partition id: "orders/0"
     std::vector<std::uint32_t> replicas;  // by partition id: replicas at the start
+    std::span<const GroupConfig> groups;  // with any, the last partition holds the offsets
+    std::span<const MemberConfig> members;
 };
 
 /// Appends the elements of `fault` to the plan, ordered by time.

@@ -24,11 +24,6 @@ namespace {
 
 constexpr std::size_t drawn_at_most = 1'000;
 
-struct Window {
-    Duration begin;
-    Duration end;
-};
-
 Duration tenths(Duration timeout, std::int64_t tenths_of_it) {
     return timeout * tenths_of_it / 10;
 }
@@ -264,7 +259,8 @@ void draw_details(ClassStreams& streams, const SwarmClass& row, const FaultPhase
 
 /// Draws the partition of an administrative operation, sets it in `element`, and returns its id.
 std::size_t draw_partition(broker::Random& random, const FaultPhase& phase, Element& element) {
-    std::size_t const partition = random.below(phase.partitions.size());
+    bool const spares_offsets = element.kind == FaultKind::delete_records && !phase.groups.empty();
+    std::size_t const partition = random.below(phase.partitions.size() - (spares_offsets ? 1 : 0));
     element.partition = static_cast<std::uint32_t>(partition);
     element.partition_text = phase.partitions[partition];
     return partition;
@@ -432,6 +428,9 @@ void draw_swarm_faults(Draws& draws, const std::vector<RandomFault>& replaced,
         if (on[i] && !is_replaced(classes[i].kind)) {
             draw_class(draws, classes[i], windows, phase, drawn);
         }
+    }
+    if (!phase.groups.empty() && std::ranges::find(on, true) != on.end()) {  // else a control run
+        draw_group_swarm(draws, windows, phase, drawn);
     }
     // Also drops faults of the kinds in `replaced` that were added to prepare for other faults.
     std::erase_if(drawn, [&](const Element& element) { return is_replaced(element.kind); });

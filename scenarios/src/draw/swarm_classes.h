@@ -7,6 +7,7 @@
 
 #include <cstdint>
 #include <span>
+#include <vector>
 
 namespace brokersim {
 
@@ -27,5 +28,15 @@ struct SwarmClass {
 
 /// One row per kind, in the order in which elements are drawn.
 std::span<const SwarmClass> swarm_classes();
+
+/// A part of the run phase in which faults start.
+struct Window {
+    Duration begin;
+    Duration end;
+};
+
+/// Appends faults of members, administrators of groups and coordinators. Requires a group.
+void draw_group_swarm(Draws& draws, std::span<const Window> windows, const FaultPhase& phase,
+                      std::vector<Element>& plan);
 
 }  // namespace brokersim

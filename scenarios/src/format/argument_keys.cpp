@@ -51,6 +51,37 @@ void check_new_topic(Reading& in, Element& element) {
     }
 }
 
+/// The words of "action" are those of a drill, followed by those of group_admin except "any".
+constexpr auto last_drill_word = static_cast<std::int64_t>(drill_action_count);
+
+void read_action(Reading& in, Element& element) {
+    std::int64_t const action = read_number(in).value_or(0);
+    bool const is_drill = in.rules->kind == FaultKind::drill;
+    if (action == 0 || !has_word(in.rules->args, "action")) {
+        return;
+    }
+    if (is_drill != (action <= last_drill_word)) {
+        std::vector<std::string_view> const words = words_of(*in.row);
+        auto const border = words.begin() + last_drill_word + 1;
+        in.error("action", "SCN224",
+                 fmt::format("{} has no action \"{}\"", name_of(in.rules->kind),
+                             words[static_cast<std::size_t>(action)]),
+                 fmt::format("its actions are: any {}",
+                             is_drill ? fmt::join(words.begin() + 1, border, " ")
+                                      : fmt::join(border, words.end(), " ")));
+    } else if (is_drill) {
+        element.action = from_number<DrillAction>(action);
+    } else {
+        element.group_action = from_number<GroupAction>(action - last_drill_word);
+    }
+}
+
+std::string write_action(const Writing& out, const Element& element) {
+    return write_number(out, element.group_action == GroupAction::any
+                                 ? to_number(element.action)
+                                 : last_drill_word + to_number(element.group_action));
+}
+
 void refuse_other_arguments(Reading& in, Element& /*element*/) {
     for (const Key<Element>& row : argument_keys.keys) {
         if (in.has(row.key) && !has_word(in.rules->args, row.key)) {
@@ -119,9 +150,13 @@ constexpr Key<Element> argument_rows[] = {
     key<&Element::lost_at>("lost_at", word,
         "lost_write: middle: a write that later frames prove; tail: the last write")
         .of("any middle tail").or_else("any"),
-    key<&Element::action>("action", word, "drill: what the operator does; any: drawn")
+    key<Element>("action", word,
+        "drill: what the operator does; group_admin: what the administrator does, from list to "
+        "wrong_join, a stranger's requests that the coordinator must refuse; any: drawn")
         .of("any incomplete_copy wrong_flags migration other_flags foreign_directory added_topic "
-            "repair wrong_repair older_copy full_disk").or_else("any"),
+            "repair wrong_repair older_copy full_disk list describe delete set_offsets "
+            "remove_member wrong_join")
+        .or_else("any").read_by(read_action).written_by(write_action),
     key<&Element::destroys>("destroys", boolean,
         "partition, flap: whether the datagrams between brokers that are in flight on a cut link "
         "are lost, too").or_else("false").omitted(Omit::if_default),
@@ -187,6 +222,16 @@ constexpr Key<Element> argument_rows[] = {
     key<&Element::topic>("topic", text,
         "create_topic: name of the topic, default: a new one; delete_topic: the topic to delete, "
         "default: drawn, but never the last one").checked_by(check_new_topic),
+    key<&Element::phase>("phase", word,
+        "faults of members: the fault waits until its member joins, syncs, handles a record or "
+        "commits; any: until it runs").of("any joining syncing handling committing").or_else("any"),
+    key<&Element::part>("part", word,
+        "member_stall: the whole process stalls, or only the application while heartbeats go on "
+        "(handling), or the member heartbeats but sends no SyncGroup (sync)")
+        .of("process handling sync").or_else("process"),
+    key<&Element::replaced>("replaced", boolean,
+        "member_stall: whether a new instance starts while the old one stalls").or_else("false"),
+    key<&Element::consumer_group>("group", text, "group_admin: name of the group; default: drawn"),
     key<&Element::heals>("fault", text, "heal: id of the fault to end; default: all"),
 };
 // clang-format on

@@ -90,6 +90,11 @@ constexpr std::array faults_of_the_world = {
     FaultRow{"FM-11", "an operator starts or repairs a broker, rightly or wrongly"},
     FaultRow{"FM-12", "a client sends administrative, unsupported or malformed requests"},
     FaultRow{"FM-13", "a reassignment is cancelled or replaced"},
+    FaultRow{"FG-01", "a member of a consumer group crashes"},
+    FaultRow{"FG-02", "a member leaves its group, and another one joins"},
+    FaultRow{"FG-03", "a member stalls beyond its session and returns as a zombie"},
+    FaultRow{"FG-04", "a member changes its subscription"},
+    FaultRow{"FG-05", "an administrator inspects or deletes a group, or sets its offsets"},
 };
 
 }  // namespace

@@ -95,15 +95,18 @@ void refuse_unsupported_keys(Reading& in) {
 
 void check_target(Reading& in, const Target& aim, const Span& span, const std::string& pointer) {
     TargetUse const use = in.rules->target;
-    bool const is_client = aim.kind == TargetKind::clients || aim.kind == TargetKind::client;
-    bool const fits = aim.kind == TargetKind::same ||
-                      (aim.kind != TargetKind::rest && (use == TargetUse::clients) == is_client);
+    bool const fits =
+        use == TargetUse::members
+            ? names_members(aim)
+            : aim.kind == TargetKind::same || (aim.kind != TargetKind::rest &&
+                                               (use == TargetUse::clients) == names_clients(aim));
     if (use == TargetUse::none || !fits) {
         in.findings().error(
             span, pointer, "SCN224",
             fmt::format("{} cannot target \"{}\"", name_of(in.rules->kind), aim.text),
             use == TargetUse::none      ? "remove the target"
             : use == TargetUse::clients ? "write \"clients\" or \"client(p1)\""
+            : use == TargetUse::members ? "write \"member(billing)\" or \"members(billing)\""
                                         : "name brokers, such as \"n1\"");
     }
 }

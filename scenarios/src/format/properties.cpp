@@ -139,12 +139,15 @@ constexpr std::array<std::string_view, 23> anomalies = {
 // the broker is read and serves. wal_sync_failed: a sync reported an error. response_lost: a
 // response to a client was lost. producer_retry: a producer retries a batch. producer_expired: a
 // producer gives up a batch after its delivery timeout. step_done: a workload step has passed all
-// its messages to the producers.
-constexpr std::array<std::string_view, 11> events = {
-    "node_up",         "node_down",       "node_recovered",
-    "fault_started",   "fault_ended",     "step_done",
-    "wal_sync_failed", "response_lost",   "first_reply_after_restart",
-    "producer_retry",  "producer_expired"};
+// its messages to the producers. member_joining, member_assigned, offsets_committed: a member of a
+// group begins to join, has its assignment, or has a commit acknowledged; their broker is the
+// coordinator.
+constexpr std::array<std::string_view, 14> events = {
+    "node_up",         "node_down",        "node_recovered",
+    "fault_started",   "fault_ended",      "step_done",
+    "wal_sync_failed", "response_lost",    "first_reply_after_restart",
+    "producer_retry",  "producer_expired", "member_joining",
+    "member_assigned", "offsets_committed"};
 
 constexpr std::array<std::string_view, 7> of_partitions = {
     "leader_elected",     "leader_stepped_down", "log_truncated",    "raft_committed",

@@ -49,6 +49,27 @@ struct ProducerConfig {
     }
 };
 
+struct GroupConfig {
+    std::string name;
+    Assignor assignor = Assignor::range;
+};
+
+/// A member of a consumer group. It subscribes to all topics of the scenario.
+struct MemberConfig {
+    std::uint32_t group = 0;  // index into RunConfig::groups
+    MemberClient client = MemberClient::java;
+    bool is_static = false;  // has a group.instance.id (KIP-345)
+    Duration session_timeout;
+    Duration heartbeat_every;
+    Duration max_poll_interval;  // also the rebalance timeout; at least the session timeout
+    Duration commit_every;       // for CommitMode::automatic
+    Duration join_after;         // from the start of the run phase; 0: it starts in the warm-up
+    CommitMode commit = CommitMode::automatic;
+    OffsetReset offset_reset = OffsetReset::earliest;
+    std::uint32_t poll_records = 500;  // maximum records that one poll returns
+    Distribution handling_time;        // drawn for each record
+};
+
 /// A burst of messages, one every `interval`, that starts at a time or on an event.
 struct StepConfig {
     std::string id;
@@ -129,6 +150,12 @@ struct RunConfig {
 
     /// All drawn values, as "pointer = value" lines for reports.
     std::vector<std::string> drawn_values;
+
+    std::vector<GroupConfig> groups;    // each has a member
+    std::vector<MemberConfig> members;  // dealt to the groups in turn
+    /// The only partition of the offsets topic, which follows the topics of the scenario and
+    /// precedes created ones. A run without members has none.
+    std::optional<std::uint32_t> offsets_partition;
 };
 
 /// Draws a run. Each value has a random stream named by its JSON pointer, so adding, moving or

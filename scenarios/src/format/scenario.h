@@ -119,6 +119,19 @@ enum class Timestamps : std::uint8_t {
 /// The codec of a producer's batches, in the order of their numbers in Kafka's record format.
 enum class Compression : std::uint8_t { none, gzip, snappy, lz4, zstd };
 
+/// How the leader of a group deals out partitions. The first two are eager: every member gives up
+/// all its partitions before it rejoins. `cooperative` moves only those that must move (KIP-429).
+enum class Assignor : std::uint8_t { range, round_robin, cooperative };
+
+/// The client library whose behaviour a simulated member has.
+enum class MemberClient : std::uint8_t { java, librdkafka };
+
+/// When a member commits: at intervals, or for each poll before or after it handles the records.
+enum class CommitMode : std::uint8_t { automatic, before_handling, after_handling };
+
+/// Kafka's auto.offset.reset.
+enum class OffsetReset : std::uint8_t { earliest, latest };
+
 struct WorkloadSpec {
     Distribution producers = Distribution::fixed(1);
     Distribution consumers = Distribution::fixed(1);
@@ -153,7 +166,36 @@ struct WorkloadSpec {
     std::optional<Target> read_via;               // the broker consumers contact first
     std::optional<std::int64_t> reader_stops_at;  // consumers stop after this many records
     std::vector<StepSpec> steps;                  // bursts; empty: one continuous stream
+
+    std::string group;  // of the first consumer group; empty: none, and the keys below are unused
+    std::optional<Distribution> members;  // if absent, the consumers are the members
+    Distribution groups = Distribution::fixed(1);
+    Distribution assignor = Distribution::fixed(0);  // per group; an Assignor
+    // Drawn per member.
+    Distribution member_client = Distribution::fixed(0);  // a MemberClient
+    Distribution static_member = Distribution::fixed(0);
+    Distribution session_timeout = Distribution::fixed(6'000'000'000);
+    std::optional<Distribution> heartbeat_every;  // if absent: a sixth of the session timeout
+    Distribution max_poll_interval = Distribution::fixed(10'000'000'000);
+    Distribution commit = Distribution::fixed(0);  // a CommitMode
+    Distribution commit_every = Distribution::fixed(1'000'000'000);
+    Distribution offset_reset = Distribution::fixed(0);  // an OffsetReset
+    Distribution poll_records = Distribution::fixed(500);
+    Distribution join_after = Distribution::fixed(0);
+    Distribution handling_time = Distribution::fixed(0);  // drawn per record
+
+    /// The number of members of all groups together.
+    [[nodiscard]] Distribution member_count() const {
+        return group.empty() ? Distribution::fixed(0) : members.value_or(consumers);
+    }
+    /// The name of the group with this 0-based index: billing, billing-2, billing-3.
+    [[nodiscard]] std::string group_name(std::uint32_t index) const {
+        return index == 0 ? group : group + "-" + std::to_string(index + 1);
+    }
 };
+
+/// The topic that a run with members gets behind those of its scenario.
+inline constexpr std::string_view offsets_topic_name = "__consumer_offsets";
 
 /// Knobs of the broker, each fixed or drawn; all others have their default.
 struct TuningSpec {

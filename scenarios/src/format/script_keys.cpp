@@ -55,6 +55,13 @@ void read_script_target(Reading& in, Element& element) {
         element.target = std::move(*aim);
     } else if (in.rules->target == TargetUse::clients) {
         element.target = {.kind = TargetKind::clients, .text = "clients"};
+    } else if (in.rules->target == TargetUse::members) {
+        if (!in.has("target")) {
+            in.error("target", "SCN013",
+                     fmt::format("key \"target\" is missing: which member does {} affect?",
+                                 name_of(element.kind)),
+                     R"x(write "target": "member(billing)", or "member(billing/1)")x");
+        }
     } else if (in.rules->target != TargetUse::brokers) {
         element.target = {.kind = TargetKind::all, .text = "all"};
     } else if (!in.has("target")) {

@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <array>
 
 namespace brokersim {
@@ -36,6 +37,9 @@ constexpr std::array roles = {
     TargetWord{"lagging", TargetKind::lagging},
     TargetWord{"tiebreaker", TargetKind::tiebreaker},
     TargetWord{"former_leader", TargetKind::former_leader},
+    TargetWord{"coordinator", TargetKind::coordinator},
+    TargetWord{"member", TargetKind::member},
+    TargetWord{"members", TargetKind::members},
 };
 
 struct ShapeWord {
@@ -111,10 +115,44 @@ tl::expected<std::uint32_t, ValueError> partition_of(std::string_view text,
         }
         return static_cast<std::uint32_t>(first) + *index;
     }
+    if (topic == offsets_topic_name && *index == 0) {  // check_consumer_groups() requires members
+        if (first < 0) {
+            return tl::unexpected<ValueError>{
+                {"SCN203",
+                 "the partition of offsets has no fixed id, because a topic has a random number of "
+                 "partitions",
+                 "name its leader with coordinator(GROUP)"}};
+        }
+        return static_cast<std::uint32_t>(first);
+    }
     std::optional<std::string> const near = nearest(topic, names);
     return tl::unexpected<ValueError>{{"SCN203",
                                        fmt::format("unknown topic \"{}\"", std::string{topic}),
                                        near ? fmt::format("did you mean \"{}\"?", *near) : ""}};
+}
+
+std::string_view example_argument(std::string_view role) {
+    if (role == "coordinator" || role.starts_with("member")) {
+        return "billing";
+    }
+    return role == "same" ? "id" : role == "client" ? "p1" : "orders/0";
+}
+
+tl::expected<Target, ValueError> parse_group_target(TargetKind kind, std::string_view argument) {
+    std::size_t const slash = argument.find('/');
+    if (slash == std::string_view::npos) {
+        return group_target(kind, argument);
+    }
+    std::optional<std::uint32_t> const number = small_number(argument.substr(slash + 1), false);
+    if (kind != TargetKind::member || !number) {
+        return tl::unexpected<ValueError>{
+            {"SCN011",
+             fmt::format("{} is not a {}", quote_json(argument),
+                         kind == TargetKind::member ? "member" : "group"),
+             "write coordinator(billing), members(billing), member(billing) for a random member, "
+             "or member(billing/1) for the first one"}};
+    }
+    return group_target(kind, argument.substr(0, slash), *number);
 }
 
 tl::unexpected<ValueError> unknown_target(std::string_view text) {
@@ -130,14 +168,12 @@ tl::unexpected<ValueError> unknown_target(std::string_view text) {
     std::string help =
         "targets are n1, one, minority, minority_third, majority, all, leader(t/p), follower(t/p), "
         "followers(t/p), voters(t/p), candidate(t/p), learner(t/p), lagging(t/p), tiebreaker(t/p), "
-        "former_leader(t/p), clients, client(p1), same(id), source, rest";
+        "former_leader(t/p), coordinator(g), clients, client(p1), member(g), member(g/1), "
+        "members(g), same(id), source, rest";
     if (near && *near != word) {
         help = fmt::format("did you mean \"{}\"?", *near);
     } else if (near) {
-        help = fmt::format("write \"{}({})\"", *near,
-                           *near == "same"     ? "id"
-                           : *near == "client" ? "p1"
-                                               : "orders/0");
+        help = fmt::format("write \"{}({})\"", *near, example_argument(*near));
     }
     return tl::unexpected<ValueError>{
         {"SCN011", fmt::format("unknown target {}", quote_json(text)), std::move(help)}};
@@ -174,6 +210,9 @@ tl::expected<Target, ValueError> parse_target(std::string_view text,
             target.id = std::string{argument};
             return target;
         }
+        if (role.kind == TargetKind::coordinator || names_members(target)) {
+            return parse_group_target(role.kind, argument);
+        }
         if (role.kind == TargetKind::client) {
             std::optional<std::uint32_t> const number = small_number(argument.substr(1), false);
             if (!number || (argument[0] != 'p' && argument[0] != 'c')) {
@@ -196,6 +235,15 @@ tl::expected<Target, ValueError> parse_target(std::string_view text,
 }
 
 }  // namespace
+
+Target group_target(TargetKind kind, std::string_view group, std::uint32_t number) {
+    std::string_view const role = std::ranges::find(roles, kind, &TargetWord::kind)->word;
+    return {.kind = kind,
+            .number = number,
+            .id = std::string{group},
+            .text = number == 0 ? fmt::format("{}({})", role, group)
+                                : fmt::format("{}({}/{})", role, group, number)};
+}
 
 std::optional<Target> read_target(Findings& findings, const JsonValue& value,
                                   const std::string& pointer,

@@ -15,8 +15,12 @@ namespace brokersim {
 std::optional<Target> read_target(Findings& findings, const JsonValue& value,
                                   const std::string& pointer, const std::vector<TopicSpec>& topics);
 
+/// Builds the target coordinator(group), members(group), member(group) or member(group/number).
+Target group_target(TargetKind kind, std::string_view group, std::uint32_t number = 0);
+
 /// Returns the id of the partition "topic/number"; partitions are numbered over all topics, in
-/// order. Reports SCN203 and returns nullopt if there is no such partition.
+/// order, and the offsets topic comes last. Reports SCN203 and returns nullopt if there is no such
+/// partition.
 std::optional<std::uint32_t> read_partition(Findings& findings, const JsonValue& value,
                                             const std::string& pointer,
                                             const std::vector<TopicSpec>& topics);

@@ -2,6 +2,10 @@
 #include "scenarios/src/format/key_tables.h"
 #include "scenarios/src/format/run_config.h"
 
+#include <fmt/format.h>
+
+#include <algorithm>
+
 namespace brokersim::key_tables {
 namespace {
 
@@ -9,6 +13,38 @@ namespace {
 bool may_write_idempotent(const Writing& out, const WorkloadSpec& workload) {
     return out.form == Form::hashed || workload.idempotent.largest() == 0 ||
            workload.acks.largest() == to_number(ProducerAcks::all);
+}
+
+void check_group_name(Reading& in, WorkloadSpec& workload) {
+    constexpr std::size_t longest = 190;  // leaves room for a suffix within the broker's limit
+    auto const is_legal = [](char c) {
+        return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
+               c == '.' || c == '_' || c == '-';
+    };
+    const std::string& name = workload.group;
+    if (in.has("group") && !in.findings().broken(in.pointer("group")) &&
+        (name.empty() || name.size() > longest || !std::ranges::all_of(name, is_legal))) {
+        in.error("group", "SCN014",
+                 fmt::format("a group name has 1 to {} letters, digits and . _ -", longest));
+    }
+}
+
+void need_group(Reading& in, WorkloadSpec& /*workload*/) {
+    if (in.has(in.key()) && !in.has("group")) {
+        in.error(
+            in.key(), "SCN208",
+            fmt::format("{} is only effective in a consumer group, but there is none", in.key()),
+            R"(name one in the workload: "group": "billing")");
+    }
+}
+
+bool has_group(const Writing& /*out*/, const WorkloadSpec& workload) {
+    return !workload.group.empty();
+}
+
+/// Makes `row` a key that only a workload with a group has.
+constexpr Key<WorkloadSpec> of_group(Key<WorkloadSpec> row) {
+    return row.checked_by(need_group).written_if(has_group).omitted(Omit::default_from_hash);
 }
 
 void read_step_trigger(Reading& in, StepSpec& step) {
@@ -29,7 +65,7 @@ constexpr Key<WorkloadSpec> workload_rows[] = {
     key<&WorkloadSpec::producers>("producers", integer, "number of producers")
         .range(1, 64).or_else("1"),
     key<&WorkloadSpec::consumers, &RunConfig::consumers>("consumers", integer,
-        "number of consumers; each reads all partitions")
+        "number of consumers; each reads all partitions, unless `group` makes them members")
         .range(0, 64).or_else("1").drawn(Pass::early),
     key<&WorkloadSpec::acks, &ProducerConfig::acks>("acks", word, "acks setting of the producers")
         .of("0 1 all").or_else("all").drawn(Pass::per_producer),
@@ -127,6 +163,53 @@ constexpr Key<WorkloadSpec> workload_rows[] = {
         "the broker that consumers contact first, such as n2"),
     key<&WorkloadSpec::reader_stops_at, &RunConfig::reader_stops_at>("reader_stops_at", integer,
         "consumers stop after this many records; only for demonstrations").range(0, 1'000'000'000),
+    key<&WorkloadSpec::group>("group", text,
+        "name of a consumer group; without `members` the consumers are its members")
+        .checked_by(check_group_name),
+    of_group(key<&WorkloadSpec::members>("members", integer,
+        "members of all groups together, in addition to the consumers; 0: the run has no group")
+        .range(0, 64)),
+    of_group(key<&WorkloadSpec::groups>("groups", integer,
+        "number of groups, named billing, billing-2 and so on; the members are dealt to them in "
+        "turn, and a group without a member is dropped").range(1, 8).or_else("1")),
+    of_group(key<&WorkloadSpec::assignor, &GroupConfig::assignor>("assignor", word,
+        "how a group deals out partitions, drawn per group. range, round_robin: every member gives "
+        "up all of its partitions in a rebalance. cooperative: only those that move")
+        .of("range round_robin cooperative").or_else("range")),
+    of_group(key<&WorkloadSpec::member_client, &MemberConfig::client>("member_client", word,
+        "client library that a simulated member imitates; this key and those below are drawn per "
+        "member").of("java librdkafka").or_else("java")),
+    of_group(key<&WorkloadSpec::static_member, &MemberConfig::is_static>("static_member", boolean,
+        "whether a member has a group.instance.id, so that it keeps its partitions over a restart")
+        .or_else("false")),
+    of_group(key<&WorkloadSpec::session_timeout, &MemberConfig::session_timeout>(
+        "session_timeout", duration, "time after which the coordinator removes a silent member")
+        .range(10 * ms, 30 * minute).or_else("6s")),
+    of_group(key<&WorkloadSpec::heartbeat_every, &MemberConfig::heartbeat_every>(
+        "heartbeat_every", duration,
+        "time between two heartbeats of a member; default: a sixth of its session_timeout")
+        .range(ms, 10 * minute)),
+    of_group(key<&WorkloadSpec::max_poll_interval, &MemberConfig::max_poll_interval>(
+        "max_poll_interval", duration,
+        "time without a poll after which a member leaves, and the time that it has to rejoin in a "
+        "rebalance; at least its session_timeout").range(10 * ms, hour).or_else("10s")),
+    of_group(key<&WorkloadSpec::commit, &MemberConfig::commit>("commit", word,
+        "when a member commits: at intervals (auto), or for each poll, before or after it handles "
+        "the records").of("auto before_handling after_handling").or_else("auto")),
+    of_group(key<&WorkloadSpec::commit_every, &MemberConfig::commit_every>("commit_every", duration,
+        "time between two automatic commits").range(ms, hour).or_else("1s")),
+    of_group(key<&WorkloadSpec::offset_reset, &MemberConfig::offset_reset>("offset_reset", word,
+        "where a member begins without a valid committed offset, as auto.offset.reset")
+        .of("earliest latest").or_else("earliest")),
+    of_group(key<&WorkloadSpec::poll_records, &MemberConfig::poll_records>("poll_records", integer,
+        "maximum records that one poll hands to the application")
+        .range(1, 10'000).or_else("500")),
+    of_group(key<&WorkloadSpec::join_after, &MemberConfig::join_after>("join_after", duration,
+        "when a member starts, from the start of the run phase; 0s: in the warm-up")
+        .range(0, 24 * hour).or_else("0s")),
+    of_group(key<&WorkloadSpec::handling_time, &MemberConfig::handling_time>(
+        "handling_time", duration, "time that the application needs for a record, drawn per record")
+        .range(0, hour).or_else("0s")),
     objects<&WorkloadSpec::steps, step_keys, as_lines>("steps",
         "bursts of messages, instead of one stream"),
 };

@@ -177,6 +177,11 @@ constexpr std::array table = {
             "no other group. Larger sectors would damage acknowledged data.",
             R"("disk": {"profile": "nopsow", "sector": "4KiB"})",
             R"("disk": {"profile": "strict", "sector": "4KiB"})"},
+    CodeRow{"SCN234", "a consumer group that is unknown, or that some run lacks",
+            "workload.group names the first group; further ones get -2, -3 and so on. A fault, "
+            "target or event of a group needs a member in every run.",
+            R"x("workload": {"group": "billing"} ... "target": "coordinator(biling)")x",
+            R"x("workload": {"group": "billing"} ... "target": "coordinator(billing)")x"},
 };
 
 }  // namespace

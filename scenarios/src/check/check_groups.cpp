@@ -1,0 +1,156 @@
+// Checks consumer groups: the timers of members, and references to groups, members and the offsets
+// topic, which must exist in every run.
+#include "faults/kinds.h"
+#include "scenarios/src/check/meaning.h"
+#include "scenarios/src/format/scalar.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace brokersim {
+namespace {
+
+/// Reports `what` unless every run has a member. Returns whether the workload is free of errors and
+/// has one.
+bool need_members(Meaning& m, std::string_view what, const std::string& at) {
+    const WorkloadSpec& workload = m.scenario.workload;
+    if (!m.good({"/workload/group", "/workload/members", "/workload/consumers", "/workload/groups",
+                 at})) {
+        return false;
+    }
+    if (workload.group.empty()) {
+        m.error(at, "SCN234", fmt::format("{} needs a consumer group, but there is none", what),
+                R"(name one in the workload: "group": "billing")");
+    } else if (workload.member_count().smallest() == 0) {
+        m.error(at, "SCN234",
+                fmt::format("{} needs a member, but this scenario may have none", what), "",
+                workload.members ? "/workload/members" : "/workload/consumers");
+    }
+    return workload.member_count().smallest() > 0;
+}
+
+/// Checks that every run has the group `name`, and in it the member `number` unless that is 0.
+void check_group(Meaning& m, const std::string& name, std::int64_t number, const std::string& at) {
+    const WorkloadSpec& workload = m.scenario.workload;
+    std::vector<std::string> names;
+    for (std::uint32_t i = 0; i < workload.groups.largest(); ++i) {
+        names.push_back(workload.group_name(i));
+    }
+    std::int64_t const index = std::ranges::find(names, name) - names.begin();
+    std::int64_t const members = workload.member_count().smallest();
+    if (index == std::ssize(names)) {
+        m.error(at, "SCN234", fmt::format("unknown group {}", quote_json(name)),
+                fmt::format("the workload has: {}", fmt::join(names, " ")));
+    } else if (index >= std::min(workload.groups.smallest(), members)) {
+        m.error(at, "SCN234",
+                fmt::format("group {} does not exist in every run: this scenario may have only {}",
+                            quote_json(name), std::min(workload.groups.smallest(), members)));
+    } else if (std::int64_t const fewest = (members - index - 1) / workload.groups.largest() + 1;
+               number > fewest) {
+        m.error(at, "SCN204",
+                fmt::format("member {} of {} does not exist: the group may have only {}", number,
+                            quote_json(name), fewest));
+    }
+}
+
+bool is_own_topic(const Meaning& m) {
+    return std::ranges::count(m.scenario.cluster.topics, offsets_topic_name, &TopicSpec::name) > 0;
+}
+
+void check_members(Meaning& m) {
+    const WorkloadSpec& workload = m.scenario.workload;
+    const std::vector<TopicSpec>& topics = m.scenario.cluster.topics;
+    for (std::size_t i = 0; i < topics.size(); ++i) {
+        if (topics[i].name == offsets_topic_name) {
+            m.error(pointer_to("/cluster/topics", i) + "/name", "SCN223",
+                    fmt::format("a run with a group adds the topic {} itself", offsets_topic_name),
+                    "remove this topic");
+        }
+    }
+    if (!m.good({"/workload"})) {
+        return;
+    }
+    if (!workload.members && workload.consumers.largest() == 0) {
+        m.error("/workload/group", "SCN208", "the group has no members, because consumers is 0",
+                R"(write "members": 2)");
+    }
+    if (workload.heartbeat_every &&
+        workload.heartbeat_every->largest() >= workload.session_timeout.smallest()) {
+        m.error("/workload/heartbeat_every", "SCN206",
+                fmt::format("the longest heartbeat_every ({}) is not below the shortest "
+                            "session_timeout ({})",
+                            write_duration(workload.heartbeat_every->largest()),
+                            write_duration(workload.session_timeout.smallest())));
+    }
+    if (m.good({"/run/virtual_time"}) && workload.join_after.smallest() > 0 &&
+        workload.join_after.smallest() >= m.scenario.run.virtual_time.largest()) {
+        m.error("/workload/join_after", "SCN205",
+                "no member starts before the end of the run phase", "", "/run/virtual_time");
+    }
+}
+
+void check_fault(Meaning& m, FaultKind kind, const Element& arguments, const std::string& at) {
+    if (group_of(kind) == "consumer" && m.good({at}) && need_members(m, name_of(kind), at) &&
+        !arguments.consumer_group.empty()) {
+        check_group(m, arguments.consumer_group, 0, at + "/args/group");
+    }
+    check_offsets_partition(m, arguments.partition_text, at + "/args/partition");
+    if (m.scenario.workload.group.empty()) {
+        return;
+    }
+    bool const cuts = kind == FaultKind::delete_records &&
+                      arguments.partition_text == fmt::format("{}/0", offsets_topic_name);
+    if (cuts || arguments.topic == offsets_topic_name) {
+        m.error(at + (cuts ? "/args/partition" : "/args/topic"), "SCN224",
+                fmt::format("{} cannot strike {}", name_of(kind), offsets_topic_name),
+                R"(delete offsets with "do": "group_admin", "args": {"action": "delete"})");
+    }
+}
+
+}  // namespace
+
+void check_group_target(Meaning& m, const Target& target, const std::string& at) {
+    if (target.kind == TargetKind::coordinator || names_members(target)) {
+        if (need_members(m, target.text, at)) {
+            check_group(m, target.id, target.number, at);
+        }
+    } else if (target.kind != TargetKind::same && target.text.ends_with(')')) {
+        std::size_t const begin = target.text.find('(') + 1;
+        check_offsets_partition(m, target.text.substr(begin, target.text.size() - begin - 1), at);
+    }
+}
+
+void check_group_event(Meaning& m, std::string_view event, const std::string& at) {
+    if (has_word("member_joining member_assigned offsets_committed", event)) {
+        need_members(m, fmt::format("the event {}", event), at);
+    }
+}
+
+void check_offsets_partition(Meaning& m, std::string_view partition, const std::string& at) {
+    if (partition == fmt::format("{}/0", offsets_topic_name) && !is_own_topic(m)) {
+        need_members(m, partition, at);
+    }
+}
+
+void check_consumer_groups(Meaning& m) {
+    if (!m.scenario.workload.group.empty()) {
+        check_members(m);
+    }
+    const FaultSpec& faults = m.scenario.faults;
+    for (std::size_t i = 0; i < faults.script.size(); ++i) {
+        check_fault(m, faults.script[i].kind, faults.script[i], pointer_to("/faults/script", i));
+    }
+    for (const RandomFault& fault : faults.random) {
+        std::string const at = pointer_to("/faults/random", name_of(fault.kind));
+        if (fault.enabled.parts_per_billion == 0) {
+            continue;  // it only keeps a swarm from drawing the kind
+        }
+        check_fault(m, fault.kind, fault.arguments, at);
+        for (std::size_t i = 0; i < fault.events.size(); ++i) {
+            check_group_event(m, fault.events[i], pointer_to(at + "/events", i));
+        }
+    }
+}
+
+}  // namespace brokersim
