@@ -111,7 +111,6 @@ private:
     void finish_step(Instant now);
     /// Ends the step of every replica that took part, and delivers its output.
     void finish_replicas(Instant now);
-    void deliver(Replica& replica);
     void fail_stop(Time now);
 
     NodeConfig config_;

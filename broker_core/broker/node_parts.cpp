@@ -1,8 +1,10 @@
-// Connects the parts of a node, and hands each client request to the part that serves it.
+// Connects the parts of a node, and hands each request and each output to the part that wants it.
 #include "broker_core/broker/node_parts.h"
 
 #include "broker_core/protocol/api_table.h"
 #include "broker_core/protocol/api_versions.h"
+
+#include <utility>
 
 namespace broker {
 
@@ -111,6 +113,57 @@ bool NodeParts::answer_api_versions(ClientRequest request) {
     }
     connections.respond(request, protocol::offered_api_versions());
     return true;
+}
+
+void NodeParts::deliver(Replica& replica) {
+    PartitionId const partition = replica.partition();
+    Replica::Output& output = replica.output();
+    for (wal::Reply& reply : output.opened) {
+        if (reply.peer != BrokerId{}) {
+            env.network.send(reply.peer, std::move(reply.datagram));
+        } else if (reply.part.connection == offset_commits) {
+            group_log.on_offsets_stored(reply.part.slot, GroupLog::Stored::yes);
+        } else {
+            produce.acknowledge(replica, reply);
+        }
+    }
+    auto const end_unknown = [this](const wal::ProducePart& part, Outcome outcome) {
+        if (part.connection == offset_commits) {
+            group_log.on_offsets_stored(part.slot, GroupLog::Stored::unknown);
+        } else {
+            produce.end_part(part, outcome);
+        }
+    };
+    for (const wal::ProducePart& part : output.unknown) {
+        end_unknown(part, Outcome::leadership_lost);
+    }
+    for (const wal::ProducePart& part : output.timed_out) {
+        env.probes.reached(Probe::produce_timed_out);
+        end_unknown(part, Outcome::timed_out);
+    }
+    if (output.watermark_moved) {
+        fetches.wake();
+    }
+    if (std::exchange(output.stepped_down, false)) {
+        fetches.on_stepped_down(partition);
+        lookups.on_stepped_down(partition);
+    }
+    if (!output.reads.empty()) {
+        fetches.on_proofs(partition, output.reads);
+        lookups.on_proofs(output.reads);
+        groups.on_proofs(output.reads);
+        output.reads.clear();
+    }
+    if (!output.read.empty()) {
+        fetches.on_entries_read(partition, output.read);
+        group_log.on_entries_read(partition, output.read);
+        lookups.on_entries_read(partition, output.read);
+        output.read.clear();
+    }
+    output.opened.clear();
+    output.unknown.clear();
+    output.timed_out.clear();
+    output.watermark_moved = false;
 }
 
 void NodeParts::forget_requests(ConnectionId connection) {

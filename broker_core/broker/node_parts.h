@@ -23,6 +23,8 @@ struct NodeParts {
     /// Decodes a request for its part. Returns false if it is malformed or not offered.
     bool route(Instant now, const ClientRequest& request);
     bool answer_api_versions(ClientRequest request);
+    /// Hands the output of a replica to the parts that wait for it.
+    void deliver(Replica& replica);
     /// The connection is closed, so its requests wait no longer.
     void forget_requests(ConnectionId connection);
     void forget_closed_by_produce() {
