@@ -161,7 +161,13 @@ namespace broker {
     X(producer_resumed)          /* such a producer was accepted */                                \
     X(batch_behind_refused)      /* an unknown producer must send a refused batch again first */   \
     X(space_refused_sync)        /* a sync had no space: its groups are written again */           \
-    X(space_borrowed)            /* waiting entries took space from the disk's reserve */
+    X(space_borrowed)            /* waiting entries took space from the disk's reserve */          \
+    X(group_resumed)             /* a new coordinator took over the members of a group */          \
+    X(generation_too_large)      /* a generation was stored without its assignments */             \
+    X(generation_not_stored)     /* members waited too long for the log, and were refused */       \
+    X(member_session_ended)      /* a silent member was removed from its group */                  \
+    X(member_missed_rebalance)   /* a member that did not join again in time was removed */        \
+    X(member_missed_sync)        /* a member that sent no SyncGroup in time was removed */
 
 enum class Probe : std::uint8_t {
 #define BROKER_PROBE_ENUMERATOR(name) name,

@@ -19,6 +19,7 @@
 #include <map>
 #include <optional>
 #include <set>
+#include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
@@ -36,18 +37,30 @@ public:
 
     /// Why this broker serves no group now; none: it does.
     [[nodiscard]] protocol::KafkaError error() const;
+    /// nullptr unless error() == none.
+    [[nodiscard]] const groups::Coordinator* serving() const {
+        return leadership_ && leadership_->loaded ? &leadership_->coordinator : nullptr;
+    }
+
     // These require error() == none.
     [[nodiscard]] groups::Coordinator& coordinator();
     /// The partitions for which each named group has an offset, in the table or in a pending batch.
-    [[nodiscard]] std::map<std::string_view, std::set<groups::TopicPartition>> partitions_of(
-        const std::set<std::string_view>& names) const;
+    using PartitionsOfGroups = std::map<std::string_view, std::set<groups::TopicPartition>>;
+    [[nodiscard]] PartitionsOfGroups partitions_of(const std::set<std::string_view>& names) const;
     /// Sends the coordinator's answers to requests that waited.
-    void send_answers(Time now);
+    void send_answers();
     [[nodiscard]] bool takes_offsets() const;
-    /// Appends batches of offsets, at least one. Of the two response frames the caller gets
-    /// `stored` once all are committed, or `unknown` if this broker cannot tell.
-    void store_offsets(Instant now, const groups::Caller& caller, const std::vector<Bytes>& batches,
-                       Bytes stored, Bytes unknown);
+
+    /// A request that waits for the log, with both response frames that it can get.
+    struct Commit {
+        groups::Caller caller;
+        Bytes stored;
+        Bytes unknown;  // whether it is stored
+    };
+    // These also require takes_offsets(), and at least one record to append.
+    void store_offsets(Instant now, const std::vector<Bytes>& batches, Commit commit);
+    /// Deletes these offsets.
+    void delete_groups(Instant now, const PartitionsOfGroups& deleted, Commit commit);
 
     /// Whether this broker leads, and its table may still lack the offsets that an earlier request
     /// on the caller's connection commits.
@@ -67,18 +80,7 @@ public:
 private:
     /// Serves the groups during one term of this broker's leadership.
     struct Coordination {
-        Coordination(groups::Coordinator of_groups, Term of, LogIndex first)
-            : coordinator{std::move(of_groups)}, term{of}, next{first} {}
-
-        /// Whether the first of `assignments` may leave.
-        [[nodiscard]] bool is_assignment_due(const Replica& replica) const {
-            // Consumers go on reading while the disk is full, although the next coordinator may not
-            // know their generation.
-            return !assignments.empty() &&
-                   (replica.wal().space().is_short() ||
-                    (assignments.front().stored_at &&
-                     *assignments.front().stored_at <= replica.raft().commit()));
-        }
+        Coordination(const NodeEnv& env, Term of, LogIndex first);
 
         groups::Coordinator coordinator;
         Term term;
@@ -96,19 +98,8 @@ private:
             bool has_generations = false;  // they are appended again, too
         };
         std::optional<Rewrite> rewrite;
-        /// A member learns its partitions only once every later coordinator knows its generation.
-        struct HeldAssignment {
-            groups::SyncAnswer answer;
-            std::optional<LogIndex> stored_at;  // none: the generation may not be appended yet
-        };
-        std::deque<HeldAssignment> assignments;
-        LogIndex last_generation;  // the last entry with generations that this leader appended
-    };
-    /// A commit of offsets that waits for the log, with both responses that it can get.
-    struct Commit {
-        groups::Caller caller;
-        Bytes stored;
-        Bytes unknown;  // whether it is stored
+        /// The log up to each index has the changes of generations up to this revision.
+        std::deque<std::pair<LogIndex, std::uint64_t>> revisions;
     };
 
     /// nullptr unless this broker leads the offsets partition.
@@ -116,9 +107,10 @@ private:
     bool load_offsets(Replica& replica);  // returns whether it has reached the commit index
     void apply_offsets(ByteSpan batch);
     void maybe_rewrite_offsets(Instant now, Replica& replica);
+    /// Appends the changes of generations, if the log takes records now.
     void store_generations(Instant now, Replica& replica);
-    void append_offsets(Instant now, Replica& replica, ByteSpan batch, Replica::Acks acks,
-                        const wal::ProducePart& part);
+    /// Appends batches; the commit of the last one answers `commit`.
+    void append(Instant now, const std::vector<Bytes>& batches, std::optional<Commit> commit = {});
 
     NodeEnv env_;
     ReplicaSet& replicas_;

@@ -82,14 +82,14 @@ void GroupRequests::on_join_group(Instant now, const ClientRequest& request,
     }
     wanted.session_timeout = milliseconds(join.session_timeout_ms);
     wanted.rebalance_timeout = milliseconds(
-        join.rebalance_timeout_ms < 0 ? join.session_timeout_ms : join.rebalance_timeout_ms);
+        join.rebalance_timeout_ms <= 0 ? join.session_timeout_ms : join.rebalance_timeout_ms);
     wanted.protocol_type = join.protocol_type;
     for (const protocol::GroupProtocol& each : join.protocols) {
         wanted.protocols.push_back(groups::Protocol{
             std::string{each.name}, Bytes{each.metadata.begin(), each.metadata.end()}});
     }
     log_.coordinator().join(now.monotonic, join.group, std::move(wanted), open_slot(request));
-    log_.send_answers(now.monotonic);
+    log_.send_answers();
 }
 
 void GroupRequests::on_sync_group(Instant now, const ClientRequest& request,
@@ -105,9 +105,9 @@ void GroupRequests::on_sync_group(Instant now, const ClientRequest& request,
         assignments.push_back(groups::Assignment{
             std::string{each.id}, Bytes{each.assignment.begin(), each.assignment.end()}});
     }
-    log_.coordinator().sync(now.monotonic, sync.group, sync.member, sync.generation,
+    log_.coordinator().sync(now.monotonic, sync.group, {sync.member, sync.generation},
                             std::move(assignments), open_slot(request));
-    log_.send_answers(now.monotonic);
+    log_.send_answers();
 }
 
 void GroupRequests::on_heartbeat(Instant now, const ClientRequest& request,
@@ -116,7 +116,8 @@ void GroupRequests::on_heartbeat(Instant now, const ClientRequest& request,
     response.error = log_.error();
     if (response.error == KafkaError::none) {
         response.error = log_.coordinator().heartbeat(now.monotonic, heartbeat.group,
-                                                      heartbeat.member, heartbeat.generation);
+
+                                                      {heartbeat.member, heartbeat.generation});
     }
     connections_.respond(request, response);
 }
@@ -125,10 +126,19 @@ void GroupRequests::on_leave_group(Instant now, const ClientRequest& request,
                                    const protocol::LeaveGroupRequest& leave) {
     protocol::LeaveGroupResponse response;
     response.error = log_.error();
-    if (response.error == KafkaError::none) {
-        response.error = log_.coordinator().leave(now.monotonic, leave.group, leave.member);
-        log_.send_answers(now.monotonic);
+    if (response.error != KafkaError::none) {
+        connections_.respond(request, response);
+        return;
     }
+    groups::Coordinator& coordinator = log_.coordinator();
+    if (request.header.api_version < protocol::leave_version_with_members) {
+        response.error = coordinator.leave(now.monotonic, leave.group, {leave.member});
+    }
+    for (protocol::LeavingMember member : leave.members) {
+        member.error = coordinator.leave(now.monotonic, leave.group, {member.id});
+        response.members.push_back(member);
+    }
+    log_.send_answers();
     connections_.respond(request, response);
 }
 
@@ -139,8 +149,8 @@ void GroupRequests::on_offset_commit(Instant now, const ClientRequest& request,
                                      const protocol::OffsetCommitRequest& commit) {
     KafkaError refusal = log_.error();
     if (refusal == KafkaError::none) {
-        refusal = log_.coordinator().may_commit(now.monotonic, commit.group, commit.member,
-                                                commit.generation);
+        refusal = log_.coordinator().may_commit(now.monotonic, commit.group,
+                                                {commit.member, commit.generation});
     }
     if (refusal == KafkaError::none && !log_.takes_offsets()) {
         refusal = KafkaError::coordinator_not_available;
@@ -183,8 +193,9 @@ void GroupRequests::on_offset_commit(Instant now, const ClientRequest& request,
         connections_.respond(request, stored);
         return;
     }
-    log_.store_offsets(now, open_slot(request), batches.take(), frame_of(request.header, stored),
-                       frame_of(request.header, with(KafkaError::coordinator_not_available)));
+    log_.store_offsets(now, batches.take(),
+                       {open_slot(request), frame_of(request.header, stored),
+                        frame_of(request.header, with(KafkaError::coordinator_not_available))});
 }
 
 void GroupRequests::on_offset_fetch(Instant now, const ClientRequest& request,
@@ -340,7 +351,7 @@ void GroupRequests::on_describe_groups(Instant /*now*/, const ClientRequest& req
             each.client_id = member.client;
             each.client_host = member.host;
             each.assignment = member.assignment;
-            each.metadata = member.metadata_for(group->protocol());
+            each.metadata = groups::metadata_for(member.protocols, group->protocol());
         }
     }
     connections_.respond(request, response);
@@ -354,33 +365,35 @@ void GroupRequests::on_delete_groups(Instant now, const ClientRequest& request,
     }
     protocol::DeleteGroupsResponse deleted;
     protocol::DeleteGroupsResponse unknown;
-    std::map<std::string_view, std::set<groups::TopicPartition>> partitions;
+    GroupLog::PartitionsOfGroups partitions;
     if (refusal == KafkaError::none) {
         partitions = log_.partitions_of({wanted.groups.begin(), wanted.groups.end()});
     }
-    groups::OffsetBatches batches{env_.tuning.groups};
+    GroupLog::PartitionsOfGroups deletions;
     for (std::string_view const name : wanted.groups) {
         protocol::DeletedGroup result{name, refusal};
         if (refusal == KafkaError::none) {
-            result.error = log_.coordinator().find(name) != nullptr ? KafkaError::non_empty_group
-                           : !partitions.contains(name)             ? KafkaError::group_id_not_found
-                                                                    : KafkaError::none;
+            const groups::Group* const group = log_.coordinator().find(name);
+            if (group == nullptr && !partitions.contains(name)) {
+                result.error = KafkaError::group_id_not_found;
+            } else if (group != nullptr && !group->members().empty()) {
+                result.error = KafkaError::non_empty_group;
+            }
         }
         deleted.groups.push_back(result);
         if (result.error == KafkaError::none) {
             result.error = KafkaError::coordinator_not_available;
-            for (const groups::TopicPartition& of : std::exchange(partitions[name], {})) {
-                batches.erase(name, of, now.wall.nanoseconds() / 1'000'000);
-            }
+            deletions[name].merge(partitions[name]);
         }
         unknown.groups.push_back(result);
     }
-    if (batches.empty()) {
+    if (deletions.empty()) {
         connections_.respond(request, deleted);
         return;
     }
-    log_.store_offsets(now, open_slot(request), batches.take(), frame_of(request.header, deleted),
-                       frame_of(request.header, unknown));
+    log_.delete_groups(
+        now, deletions,
+        {open_slot(request), frame_of(request.header, deleted), frame_of(request.header, unknown)});
 }
 
 }  // namespace broker

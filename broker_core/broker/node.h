@@ -41,6 +41,9 @@
 namespace broker {
 
 struct NodeParts;
+namespace groups {
+class Coordinator;
+}  // namespace groups
 
 class Node {
 public:
@@ -99,6 +102,8 @@ public:
         std::vector<BrokerId> moves_to;  // empty: no reassignment is under way
     };
     [[nodiscard]] Placement placement_of(PartitionId partition, Time now) const;
+    /// nullptr unless this broker serves the consumer groups. Valid until the next step.
+    [[nodiscard]] const groups::Coordinator* coordinator() const;
     [[nodiscard]] std::uint64_t admitted_bytes() const;
     [[nodiscard]] NodeMetrics metrics() const;
 

@@ -1,11 +1,13 @@
-// Finds the group of each request, and drops groups without members.
+// Finds the group of each request, names new members, and keeps the indexes.
 #include "broker_core/groups/coordinator.h"
 
+#include "broker_core/base/check.h"
 #include "broker_core/base/hash.h"
 
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <optional>
 #include <span>
 #include <utility>
 #include <vector>
@@ -31,46 +33,73 @@ std::string_view id_prefix_of(std::string_view name) {
 
 }  // namespace
 
+// With the rest of its batch, a generation stays below the size of the largest message.
+Coordinator::Coordinator(std::uint64_t seed, const Tuning& tuning, Probes& probes)
+    : tuning_{tuning.groups},
+      probes_{probes},
+      seed_{seed},
+      generations_{tuning.broker.message_max_bytes / 2} {}
+
 const Group* Coordinator::find(std::string_view group) const {
     auto const at = groups_.find(group);
     return at != groups_.end() ? &at->second : nullptr;
 }
 
 template <class Act>
-void Coordinator::change(std::string_view group, Act act) {
+void Coordinator::change(Time now, std::string_view group, Act act) {
     auto at = groups_.find(group);
     if (at == groups_.end()) {
-        at = groups_.emplace(group, Group{tuning_}).first;
+        at = groups_.emplace(group, Group{}).first;
     }
     auto& [name, changed] = *at;
     deadlines_.erase({changed.next_deadline(), name});
-    GroupState const before = changed.state();
     std::size_t const joins = answers_.joins.size();
     std::size_t const syncs = answers_.syncs.size();
-    act(changed);
+    act(changed, Step{now, tuning_, answers_, probes_});
     for (const JoinAnswer& answer : std::span{answers_.joins}.subspan(joins)) {
         waiting_.erase(answer.to);
     }
-    for (SyncAnswer& answer : std::span{answers_.syncs}.subspan(syncs)) {
-        answer.group = name;
+    for (const SyncAnswer& answer : std::span{answers_.syncs}.subspan(syncs)) {
         waiting_.erase(answer.to);
     }
-    if (before == GroupState::completing && changed.state() == GroupState::stable) {
-        generations_.set(name, changed.generation());
-    }
     if (changed.state() == GroupState::empty) {
-        generations_.erase(name);
-        groups_.erase(at);
+        erase(name);
         return;
     }
+    if (changed.generation() != 0 && changed.take_change()) {
+        if (!generations_.set(name, changed)) {
+            probes_.reached(Probe::generation_too_large);
+        }
+        unstored_[name] = ++revision_;
+    }
     deadlines_.emplace(changed.next_deadline(), name);
+}
+
+void Coordinator::erase(std::string_view group) {
+    auto const at = groups_.find(group);
+    if (at == groups_.end()) {
+        return;
+    }
+    const auto& [name, erased] = *at;
+    CHECK(erased.state() == GroupState::empty);
+    generations_.erase(name);
+    deadlines_.erase({erased.next_deadline(), name});
+    unstored_.erase(name);
+    groups_.erase(at);
 }
 
 void Coordinator::resume(Time now) {
     generations_.begin_term();
     for (auto& stored : generations_.generations()) {
-        change(stored.first, [&](Group& found) { found.resume(now, std::move(stored.second)); });
+        change(now, stored.first, [&](Group& found, const Step& step) {
+            found.resume(step, std::move(stored.second));
+        });
     }
+}
+
+std::string Coordinator::next_id(std::string_view name) {
+    ++named_;
+    return fmt::format("{}-{:016x}", id_prefix_of(name), mix64(fold64(seed_, named_)));
 }
 
 void Coordinator::join(Time now, std::string_view group, JoinRequest request,
@@ -81,49 +110,58 @@ void Coordinator::join(Time now, std::string_view group, JoinRequest request,
                              : !lasts      ? KafkaError::invalid_session_timeout
                                            : KafkaError::none;
     if (error != KafkaError::none) {
-        JoinAnswer answer;
-        answer.to = caller;
-        answer.error = error;
-        answer.member = std::move(request.member);
-        answers_.joins.push_back(std::move(answer));
+        answers_.joins.push_back(JoinAnswer{caller, error, std::move(request.member)});
         return;
     }
-    ++named_;
-    std::string id =
-        fmt::format("{}-{:016x}", id_prefix_of(request.client), mix64(fold64(seed_, named_)));
+    std::optional<NewId> new_id;
+    if (request.member.empty()) {
+        new_id = NewId{next_id(request.client)};
+    }
     waiting_.emplace(caller, group);
-    change(group, [&](Group& found) {
-        found.join(now, std::move(request), std::move(id), caller, answers_);
+    change(now, group, [&](Group& found, const Step& step) {
+        found.join(step, std::move(request), std::move(new_id), caller);
     });
 }
 
-void Coordinator::sync(Time now, std::string_view group, std::string_view member,
-                       std::int32_t generation, std::vector<Assignment> assignments,
-                       const Caller& caller) {
+void Coordinator::sync(Time now, std::string_view group, const Sender& sender,
+                       std::vector<Assignment> assignments, const Caller& caller) {
     waiting_.emplace(caller, group);
-    change(group, [&](Group& found) {
-        found.sync(now, member, generation, std::move(assignments), caller, answers_);
+    change(now, group, [&](Group& found, const Step& step) {
+        found.sync(step, sender, std::move(assignments), caller);
     });
 }
 
-KafkaError Coordinator::heartbeat(Time now, std::string_view group, std::string_view member,
-                                  std::int32_t generation) {
+KafkaError Coordinator::heartbeat(Time now, std::string_view group, const Sender& sender) {
     KafkaError error{};
-    change(group, [&](Group& found) { error = found.heartbeat(now, member, generation); });
+    change(now, group,
+           [&](Group& found, const Step& step) { error = found.heartbeat(step, sender); });
     return error;
 }
 
-KafkaError Coordinator::leave(Time now, std::string_view group, std::string_view member) {
+KafkaError Coordinator::leave(Time now, std::string_view group, const Sender& sender) {
     KafkaError error{};
-    change(group, [&](Group& found) { error = found.leave(now, member, answers_); });
+    change(now, group, [&](Group& found, const Step& step) { error = found.leave(step, sender); });
     return error;
 }
 
-KafkaError Coordinator::may_commit(Time now, std::string_view group, std::string_view member,
-                                   std::int32_t generation) {
+KafkaError Coordinator::may_commit(Time now, std::string_view group, const Sender& sender) {
     KafkaError error{};
-    change(group, [&](Group& found) { error = found.may_commit(now, member, generation); });
+    change(now, group,
+           [&](Group& found, const Step& step) { error = found.may_commit(step, sender); });
     return error;
+}
+
+void Coordinator::on_stored(Time now, std::uint64_t revision) {
+    std::vector<std::string_view> stored;
+    for (const auto& [group, changed_in] : unstored_) {
+        if (changed_in <= revision) {
+            stored.push_back(group);
+        }
+    }
+    for (std::string_view const group : stored) {
+        unstored_.erase(group);
+        change(now, group, [](Group& found, const Step& step) { found.on_stored(step); });
+    }
 }
 
 void Coordinator::on_connection_closed(Time now, ConnectionId connection) {
@@ -135,7 +173,9 @@ void Coordinator::on_connection_closed(Time now, ConnectionId connection) {
     }
     waiting_.erase(first, end);
     for (const std::string& group : groups) {
-        change(group, [&](Group& found) { found.on_connection_closed(now, connection, answers_); });
+        change(now, group, [&](Group& found, const Step& step) {
+            found.on_connection_closed(step, connection);
+        });
     }
 }
 
@@ -145,14 +185,15 @@ void Coordinator::on_deadline(Time now) {
         due.push_back(at->second);
     }
     for (std::string_view const group : due) {
-        change(group, [&](Group& found) { found.on_deadline(now, answers_); });
+        change(now, group, [](Group& found, const Step& step) { found.on_deadline(step); });
     }
 }
 
-void Coordinator::refuse_waiting(KafkaError error) {
+void Coordinator::refuse_waiting(Time now, KafkaError error) {
     while (!waiting_.empty()) {
         std::string const group = std::move(waiting_.extract(waiting_.begin()).mapped());
-        change(group, [&](Group& found) { found.refuse_waiting(error, answers_); });
+        change(now, group,
+               [&](Group& found, const Step& step) { found.refuse_waiting(step, error); });
     }
 }
 

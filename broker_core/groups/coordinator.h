@@ -2,7 +2,8 @@
 // topic `__consumer_offsets`.
 //
 // Committed offsets are in the log, and their table here is what its committed records add up to.
-// The table of generations is ahead of the log: the caller appends its changes.
+// The table of generations is ahead of the log: the caller appends its changes, and reports their
+// commit.
 #pragma once
 
 #include "broker_core/groups/generation_table.h"
@@ -14,39 +15,43 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 namespace broker::groups {
 
 class Coordinator {
 public:
     /// seed: of the ids for new members. No two coordinators may have the same one, or a member of
-    /// the former would pass for a member of the next.
-    explicit Coordinator(std::uint64_t seed, const GroupTuning& tuning = {},
-                         std::uint64_t generation_max_bytes = UINT64_MAX)
-        : tuning_{tuning}, seed_{seed}, generations_{generation_max_bytes} {}
+    /// the former would pass for a member of the next. `probes` must outlive the coordinator.
+    Coordinator(std::uint64_t seed, const Tuning& tuning, Probes& probes);
 
     /// Resumes the groups that generations() has loaded. Must precede every request.
     void resume(Time now);
 
     /// Errors: invalid_group_id, invalid_session_timeout; the others of Group::join().
     void join(Time now, std::string_view group, JoinRequest request, const Caller& caller);
-    void sync(Time now, std::string_view group, std::string_view member, std::int32_t generation,
+    void sync(Time now, std::string_view group, const Sender& sender,
               std::vector<Assignment> assignments, const Caller& caller);
-    KafkaError heartbeat(Time now, std::string_view group, std::string_view member,
-                         std::int32_t generation);
-    KafkaError leave(Time now, std::string_view group, std::string_view member);
-    KafkaError may_commit(Time now, std::string_view group, std::string_view member,
-                          std::int32_t generation);
+    KafkaError heartbeat(Time now, std::string_view group, const Sender& sender);
+    KafkaError leave(Time now, std::string_view group, const Sender& sender);
+    KafkaError may_commit(Time now, std::string_view group, const Sender& sender);
+    /// Forgets an empty group and its last generation. Its offsets are the caller's to delete.
+    void erase(std::string_view group);
     void on_connection_closed(Time now, ConnectionId connection);
     void on_deadline(Time now);
-    void refuse_waiting(KafkaError error);
+    void refuse_waiting(Time now, KafkaError error);
     [[nodiscard]] Time next_deadline() const {
         return deadlines_.empty() ? Time::never() : deadlines_.begin()->first;
     }
 
+    /// Counts the changes that groups have made to generations().
+    [[nodiscard]] std::uint64_t revision() const { return revision_; }
+    /// The changes up to this revision are committed.
+    void on_stored(Time now, std::uint64_t revision);
+
     /// Answers to requests that waited; the caller takes them.
     [[nodiscard]] Answers& answers() { return answers_; }
-    /// nullptr: it has no members, and had none lately.
+    /// nullptr: it has no members.
     [[nodiscard]] const Group* find(std::string_view group) const;
     [[nodiscard]] const std::map<std::string, Group, std::less<>>& groups() const {
         return groups_;
@@ -58,18 +63,23 @@ public:
 private:
     /// Lets `act` change the group, which is empty if it does not exist, and updates the indexes.
     template <class Act>
-    void change(std::string_view group, Act act);
+    void change(Time now, std::string_view group, Act act);
+    /// An id that no member of any coordinator has had, and that begins with `name`.
+    std::string next_id(std::string_view name);
 
     GroupTuning tuning_;
+    Probes& probes_;
     std::uint64_t seed_;
     std::uint64_t named_ = 0;  // members
     std::map<std::string, Group, std::less<>> groups_;
     GenerationTable generations_;
+    std::uint64_t revision_ = 0;
     OffsetTable offsets_;
     Answers answers_;
-    // Indexes, so that no request costs time for each group.
-    std::set<std::pair<Time, std::string_view>> deadlines_;  // the names are the keys of groups_
-    std::map<Caller, std::string> waiting_;                  // the group of each unanswered request
+    // Indexes, so that no request costs time for each group. The views are keys of groups_.
+    std::set<std::pair<Time, std::string_view>> deadlines_;
+    std::map<std::string_view, std::uint64_t> unstored_;  // the revision of each one's last change
+    std::map<Caller, std::string> waiting_;               // the group of each unanswered request
 };
 
 }  // namespace broker::groups

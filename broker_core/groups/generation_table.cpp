@@ -4,6 +4,7 @@
 #include "broker_core/groups/offset_table.h"
 #include "broker_core/groups/record_fields.h"
 
+#include <algorithm>
 #include <utility>
 
 namespace broker::groups {
@@ -13,23 +14,35 @@ constexpr std::int16_t generation_key_version = 2;
 constexpr std::int16_t generation_value_version = 1;
 constexpr std::int64_t nanoseconds_per_ms = 1'000'000;
 
-Bytes encode(const Generation& generation) {
+/// How much of a generation its value holds; each includes the ones before.
+enum class Detail : std::uint8_t { number, members, assignments };
+
+Bytes encode(const Group& group, Detail detail) {
+    std::vector<const Member*> members;
+    for (const Member& member : group.members()) {
+        if (member.in_generation && detail != Detail::number) {
+            members.push_back(&member);
+        }
+    }
+    bool const is_assigned = detail == Detail::assignments;
+    using Text = std::optional<std::string_view>;
     Bytes value;
     append_be(value, generation_value_version);
-    append_string(value, generation.protocol_type);
-    append_be(value, generation.number);
-    append_string(value, generation.protocol);
-    append_string(value, generation.leader);
-    append_be(value, static_cast<std::int32_t>(generation.members.size()));
-    for (const Member& member : generation.members) {
-        append_string(value, member.id);
-        append_string(value, member.client);
-        append_string(value, member.host);
-        for (Duration const timeout : {member.rebalance_timeout, member.session_timeout}) {
+    append_string(value, group.protocol_type());
+    append_be(value, group.generation());
+    append_nullable_string(value, members.empty() ? Text{} : Text{group.protocol()});
+    append_nullable_string(value, is_assigned ? Text{group.leader()} : Text{});
+    append_be(value, static_cast<std::int32_t>(members.size()));
+    for (const Member* const member : members) {
+        append_string(value, member->id);
+        append_string(value, member->client);
+        append_string(value, member->host);
+        for (Duration const timeout : {member->rebalance_timeout, member->session_timeout}) {
             append_be(value, static_cast<std::int32_t>(timeout.nanoseconds() / nanoseconds_per_ms));
         }
-        append_field<std::int32_t>(value, member.metadata_for(generation.protocol));
-        append_field<std::int32_t>(value, member.assignment);
+        ByteSpan const subscription = metadata_for(member->protocols, group.protocol());
+        append_field<std::int32_t>(value, is_assigned ? subscription : ByteSpan{});
+        append_field<std::int32_t>(value, is_assigned ? ByteSpan{member->assignment} : ByteSpan{});
     }
     return value;
 }
@@ -56,13 +69,12 @@ std::optional<Generation> decode(ByteSpan bytes) {
     Generation generation;
     generation.protocol_type = read_string(value);
     generation.number = value.be<std::int32_t>();
-    generation.protocol = read_string(value);
-    generation.leader = read_string(value);
+    generation.protocol = read_nullable_string(value).value_or("");
+    generation.leader = read_nullable_string(value).value_or("");
     for (auto left = value.be<std::int32_t>(); left > 0 && value.ok(); --left) {
         generation.members.push_back(read_member(value, generation.protocol));
     }
-    return value.ok() && !generation.members.empty() ? std::optional{std::move(generation)}
-                                                     : std::nullopt;
+    return value.ok() ? std::optional{std::move(generation)} : std::nullopt;
 }
 
 }  // namespace
@@ -113,14 +125,18 @@ std::map<std::string, Generation> GenerationTable::generations() const {
     return found;
 }
 
-void GenerationTable::set(const std::string& group, const Generation& generation) {
-    Bytes const value = encode(generation);
-    if (value.size() > value_max_bytes_) {
-        erase(group);
-        return;
+bool GenerationTable::set(const std::string& name, const Group& group) {
+    Bytes value =
+        encode(group, group.state() == GroupState::stable ? Detail::assignments : Detail::members);
+    bool const fits = value.size() <= value_max_bytes_;
+    for (Detail const less : {Detail::members, Detail::number}) {
+        if (value.size() > value_max_bytes_) {
+            value = encode(group, less);
+        }
     }
-    replace(group, value);
-    changed_.insert(group);
+    replace(name, value);
+    changed_.insert(name);
+    return fits;
 }
 
 void GenerationTable::erase(const std::string& group) {

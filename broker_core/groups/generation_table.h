@@ -1,14 +1,14 @@
-// The last generation of each group that has an assignment, as records of `__consumer_offsets`.
-// The next coordinator resumes it, so that consumers keep their partitions and can go on
-// committing.
+// The last generation of each group, as records of `__consumer_offsets`. The next coordinator
+// resumes it, so that consumers keep their partitions and no number is used twice.
 //
 //   key    := int16 2, STRING group
 //   value  := int16 1, STRING protocol type, int32 generation, STRING protocol, STRING leader,
-//             int32 count, member...; a null value: the group has no members
+//             int32 count, member...; a null value: the group is gone
 //   member := STRING id, STRING client, STRING host, int32 rebalance timeout in ms,
 //             int32 session timeout in ms, BYTES subscription, BYTES assignment
 //
 // This is the format of Kafka (GroupMetadataKey, GroupMetadataValue). BYTES have an int32 length.
+// A null leader marks a generation without an assignment, whose members must join again.
 #pragma once
 
 #include "broker_core/groups/group.h"
@@ -25,7 +25,6 @@ namespace broker::groups {
 
 class GenerationTable {
 public:
-    /// A larger generation is stored as an empty group: its members join the next coordinator anew.
     explicit GenerationTable(std::uint64_t value_max_bytes) : value_max_bytes_{value_max_bytes} {}
 
     /// Applies a batch that the coordinator of `term` has appended. One that knows generations
@@ -38,7 +37,9 @@ public:
     /// By group; those that are malformed are left out.
     [[nodiscard]] std::map<std::string, Generation> generations() const;
 
-    void set(const std::string& group, const Generation& generation);
+    /// Returns false if the value would exceed its limit. It then lacks the assignments, or if need
+    /// be the members, who join the next coordinator again. The number is always stored.
+    bool set(const std::string& name, const Group& group);
     void erase(const std::string& group);
     /// Counts every group as changed, so that older records can be deleted.
     void change_all();

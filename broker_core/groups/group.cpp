@@ -1,399 +1,315 @@
-// Membership and generations of one consumer group.
+// The transitions of one consumer group.
 #include "broker_core/groups/group.h"
 
 #include "broker_core/base/check.h"
 
 #include <algorithm>
-#include <map>
 #include <utility>
 
 namespace broker::groups {
-namespace {
 
-void refuse(const Caller& caller, std::string member, KafkaError error, Answers& answers) {
-    JoinAnswer answer;
-    answer.to = caller;
-    answer.error = error;
-    answer.member = std::move(member);
-    answers.joins.push_back(std::move(answer));
-}
-
-void refuse_syncs(Member& member, KafkaError error, Answers& answers) {
-    for (const Caller& caller : std::exchange(member.syncing, {})) {
-        answers.syncs.push_back(SyncAnswer{caller, error, {}});
-    }
-}
-
-void refuse_requests(Member& member, KafkaError error, Answers& answers) {
-    for (const Caller& caller : std::exchange(member.joining, {})) {
-        refuse(caller, member.id, error, answers);
-    }
-    refuse_syncs(member, error, answers);
-}
-
-/// Returns whether that was the last of the callers.
-bool drop_callers(std::vector<Caller>& callers, ConnectionId connection) {
-    auto const is_closed = [=](const Caller& caller) { return caller.connection == connection; };
-    return std::erase_if(callers, is_closed) > 0 && callers.empty();
-}
-
-/// What a member takes in the leader's JoinGroup response, whichever protocol the group chooses.
-std::size_t listed_bytes(std::string_view id, const std::vector<Protocol>& protocols) {
-    constexpr std::size_t lengths_bytes = 8;  // of the id, the instance id and the metadata
-    std::size_t largest = 0;
-    for (const Protocol& protocol : protocols) {
-        largest = std::max(largest, protocol.metadata.size());
-    }
-    return lengths_bytes + id.size() + largest;
-}
-
-}  // namespace
-
-ByteSpan Member::metadata_for(std::string_view protocol) const {
-    auto const at = std::ranges::find(protocols, protocol, &Protocol::name);
-    return at != protocols.end() ? ByteSpan{at->metadata} : ByteSpan{};
-}
-
-Member* Group::find(std::string_view member) {
-    auto const at = std::find_if(members_.begin(), members_.end(),
-                                 [&](const Member& each) { return each.id == member; });
-    return at != members_.end() ? &*at : nullptr;
-}
-
-std::set<std::string_view> Group::common_protocols() const {
-    std::set<std::string_view> common;
-    for (const Member& member : members_) {
-        // Most members of a group name the same protocols.
-        if (&member != &members_.front() &&
-            std::ranges::equal(member.protocols, members_.front().protocols, {}, &Protocol::name,
-                               &Protocol::name)) {
-            continue;
-        }
-        std::set<std::string_view> kept;
-        for (const Protocol& protocol : member.protocols) {
-            if (&member == &members_.front() || common.contains(protocol.name)) {
-                kept.insert(protocol.name);
-            }
-        }
-        common = std::move(kept);
-    }
-    return common;
-}
-
-bool Group::shares_protocol(const std::vector<Protocol>& protocols) const {
-    std::set<std::string_view> const common = common_protocols();
-    return std::ranges::any_of(protocols,
-                               [&](const Protocol& each) { return common.contains(each.name); });
-}
-
-std::size_t Group::listed_bytes_without(const Member* except) const {
-    std::size_t bytes = 0;
-    for (const Member& member : members_) {
-        bytes += &member == except ? 0 : listed_bytes(member.id, member.protocols);
-    }
-    return bytes;
-}
-
-void Group::resume(Time now, Generation generation) {
-    CHECK(state_ == GroupState::empty && !generation.members.empty());
-    state_ = GroupState::stable;
-    is_resumed_ = true;
+void Group::resume(const Step& step, Generation generation) {
+    CHECK(generation_ == 0 && members().empty());
     generation_ = generation.number;
     protocol_type_ = std::move(generation.protocol_type);
+    if (generation.members.empty()) {
+        return;
+    }
+    step.probes.reached(Probe::group_resumed);
+    state_ = GroupState::stable;
     protocol_ = std::move(generation.protocol);
     leader_ = std::move(generation.leader);
-    members_ = std::move(generation.members);
-    for (Member& member : members_) {
-        member.silent_until = now + member.session_timeout;
+    roster_.members() = std::move(generation.members);
+    for (Member& member : roster_.members()) {
+        member.knows_id = true;
+        member.in_generation = true;
+        member.is_resumed = true;
+        member.renew_session(step.now);
+    }
+    if (leader_.empty()) {
+        prepare(step);
     }
 }
 
 // ---------------------------------------------------------------------------------------------
 // Join
 
-void Group::join(Time now, JoinRequest request, std::string new_member, const Caller& caller,
-                 Answers& answers) {
-    bool const is_new = request.member.empty();
-    Member* member = find(request.member);
-    if (!is_new && member == nullptr) {
-        refuse(caller, std::move(request.member), KafkaError::unknown_member_id, answers);
+void Group::join(const Step& step, JoinRequest request, std::optional<NewId> new_id,
+                 const Caller& caller) {
+    Member* member = nullptr;
+    KafkaError error = KafkaError::none;
+    if (!new_id) {
+        error = roster_.identify({.member = request.member}, member);
+    }
+    if (error == KafkaError::none) {
+        error = check_fit(step, new_id ? new_id->id : request.member, request, member);
+    }
+    if (error != KafkaError::none) {
+        step.answers.joins.push_back(JoinAnswer{caller, error, std::move(request.member)});
         return;
     }
-    bool const fits = !request.protocols.empty() && !request.protocol_type.empty() &&
-                      (members_.empty() || (request.protocol_type == protocol_type_ &&
-                                            shares_protocol(request.protocols)));
-    if (!fits && is_resumed_ && is_new && request.protocol_type == protocol_type_) {
-        // The members name all their protocols when they join again; then it may fit.
-        if (state_ == GroupState::stable) {
-            prepare(now, answers);
-        }
-        refuse(caller, {}, KafkaError::coordinator_load_in_progress, answers);
-        return;
-    }
-    if (!fits) {
-        refuse(caller, std::move(request.member), KafkaError::inconsistent_group_protocol, answers);
-        return;
-    }
-    std::size_t const own_bytes =
-        listed_bytes(is_new ? new_member : request.member, request.protocols);
-    if (listed_bytes_without(member) + own_bytes > tuning_.member_list_max_bytes) {
-        refuse(caller, std::move(request.member), KafkaError::group_max_size_reached, answers);
-        return;
-    }
-    bool const repeats = !is_new && member->protocols == request.protocols;
-    if (is_new) {
-        if (members_.empty()) {
-            protocol_type_ = std::move(request.protocol_type);
-        }
-        member = &members_.emplace_back();
-        member->id = std::move(new_member);
-    }
-    member->client = std::move(request.client);
-    member->host = std::move(request.host);
-    member->session_timeout = request.session_timeout;
-    member->rebalance_timeout = request.rebalance_timeout;
-    member->protocols = std::move(request.protocols);
-    // The answer to an earlier attempt was lost, or the leader wants nothing new.
-    bool const knows_generation =
-        repeats && (state_ == GroupState::completing ||
-                    (state_ == GroupState::stable && member->id != leader_));
-    if (knows_generation) {
-        answer_join(now, *member, caller, answers);
-        return;
+    protocol_type_ = request.protocol_type;
+    bool generation_goes_on = false;
+    if (!new_id) {
+        // The answer to an earlier attempt was lost. The leader of a stable group joins because it
+        // wants to assign the partitions again.
+        generation_goes_on = member->protocols == request.protocols &&
+                             (state_ == GroupState::completing || member->id != leader_);
+        member->update(std::move(request));
+    } else {
+        member = &roster_.members().emplace_back();
+        member->id = std::move(new_id->id);
+        member->update(std::move(request));
     }
     member->joining.push_back(caller);
-    if (state_ != GroupState::preparing) {
-        prepare(now, answers);
+    if (!generation_goes_on) {
+        prepare(step);
     }
-    maybe_complete(now, answers);
+    advance(step);
 }
 
-void Group::prepare(Time now, Answers& answers) {
-    for (Member& member : members_) {
-        if (!member.syncing.empty()) {
-            refuse_syncs(member, KafkaError::rebalance_in_progress, answers);
-            member.silent_until = now + member.session_timeout;
+KafkaError Group::check_fit(const Step& step, std::string_view id, const JoinRequest& request,
+                            const Member* member) {
+    if (request.protocols.empty() || request.protocol_type.empty() ||
+        (!members().empty() && request.protocol_type != protocol_type_)) {
+        return KafkaError::inconsistent_group_protocol;
+    }
+    if (!roster_.shares_protocol(request.protocols, member)) {
+        if (std::ranges::none_of(members(), &Member::is_resumed)) {
+            return KafkaError::inconsistent_group_protocol;
         }
+        prepare(step);  // the members name all their protocols when they join again
+        advance(step);
+        return KafkaError::coordinator_load_in_progress;
     }
-    settles_at_ = state_ == GroupState::empty ? now + tuning_.initial_delay : now;
-    Duration longest{};
-    for (const Member& member : members_) {
-        longest = std::max(longest, member.rebalance_timeout);
+    return roster_.listed_bytes_with(id, request, member) > step.tuning.member_list_max_bytes
+               ? KafkaError::group_max_size_reached
+               : KafkaError::none;
+}
+
+void Group::prepare(const Step& step) {
+    if (state_ == GroupState::preparing) {
+        return;
     }
-    complete_by_ = std::max(settles_at_, now + longest);
+    for (Member& member : roster_.members()) {
+        member.refuse_syncs(step, KafkaError::rebalance_in_progress);
+        member.sync_by = Time::never();
+    }
+    settles_at_ = state_ == GroupState::empty ? step.now + step.tuning.initial_delay : step.now;
+    complete_by_ = std::max(settles_at_, step.now + roster_.rebalance_timeout());
     state_ = GroupState::preparing;
 }
 
-void Group::maybe_complete(Time now, Answers& answers) {
-    bool const all = std::ranges::all_of(members_, &Member::has_joined);
-    if (state_ != GroupState::preparing || now < settles_at_ || (!all && now < complete_by_)) {
+void Group::advance(const Step& step) {
+    remove_if(step, &Member::is_stranded);
+    if (state_ == GroupState::preparing) {
+        maybe_complete(step);
+    }
+    bool const is_due =
+        state_ != GroupState::preparing && std::ranges::any_of(members(), &Member::waits);
+    if (is_due && record_ != Record::stored) {
+        store_by_ = std::min(store_by_, step.now + step.tuning.commit_timeout);
         return;
     }
-    std::erase_if(members_, [](const Member& member) { return !member.has_joined(); });
-    complete_by_ = Time::never();
+    store_by_ = Time::never();
+    if (is_due) {
+        answer_waiting(step);
+    }
+}
+
+void Group::maybe_complete(const Step& step) {
+    bool const all = std::ranges::all_of(members(), &Member::has_joined);
+    if (step.now < (all ? settles_at_ : complete_by_)) {
+        return;
+    }
+    step.probes.reached(Probe::member_missed_rebalance,
+                        remove_if(step, [](const Member& member) { return !member.has_joined(); }));
+    auto const first = std::ranges::find_if(members(), &Member::has_joined);
+    if (first == members().end()) {
+        return;
+    }
+    if (const Member* const leader = roster_.find(leader_);
+        leader == nullptr || !leader->has_joined()) {
+        leader_ = first->id;
+    }
     ++generation_;
-    is_resumed_ = false;
-    if (members_.empty()) {
-        state_ = GroupState::empty;
-        protocol_.clear();
-        leader_.clear();
-        return;
-    }
-    choose_protocol();
-    if (find(leader_) == nullptr) {
-        leader_ = members_.front().id;
-    }
+    protocol_ = roster_.choose_protocol();
     state_ = GroupState::completing;
-    complete_by_ = now;
-    for (Member& member : members_) {
-        complete_by_ =
-            std::max({complete_by_, now + member.rebalance_timeout, now + member.session_timeout});
+    record_ = Record::changed;
+    for (Member& member : roster_.members()) {
+        member.in_generation = true;
         member.assignment.clear();
+    }
+}
+
+void Group::answer_waiting(const Step& step) {
+    Time const sync_by = step.now + roster_.rebalance_timeout();
+    for (Member& member : roster_.members()) {
         for (const Caller& caller : std::exchange(member.joining, {})) {
-            answer_join(now, member, caller, answers);
+            JoinAnswer answer{caller, KafkaError::none, member.id, generation_, protocol_, leader_};
+            if (member.id == leader_) {
+                for (const Member& each : members()) {
+                    ByteSpan const metadata = metadata_for(each.protocols, protocol_);
+                    answer.members.push_back({each.id, {metadata.begin(), metadata.end()}});
+                }
+                member.sync_by = std::min(member.sync_by, sync_by);
+            }
+            step.answers.joins.push_back(std::move(answer));
+            member.knows_id = true;
+            member.renew_session(step.now);
+        }
+        if (state_ == GroupState::stable) {
+            for (const Caller& caller : std::exchange(member.syncing, {})) {
+                step.answers.syncs.push_back(
+                    SyncAnswer{caller, KafkaError::none, member.assignment});
+                member.renew_session(step.now);
+            }
         }
     }
 }
 
-/// Each member votes for the first of its protocols that all support.
-void Group::choose_protocol() {
-    std::set<std::string_view> const common = common_protocols();
-    std::map<std::string_view, std::size_t> votes_for;
-    for (const Member& member : members_) {
-        auto const first = std::ranges::find_if(
-            member.protocols, [&](const Protocol& each) { return common.contains(each.name); });
-        if (first != member.protocols.end()) {
-            ++votes_for[first->name];
-        }
+bool Group::take_change() {
+    if (record_ != Record::changed) {
+        return false;
     }
-    std::size_t most = 0;
-    for (const Protocol& candidate : members_.front().protocols) {
-        std::size_t const votes = votes_for[candidate.name];
-        if (votes > most) {
-            most = votes;
-            protocol_ = candidate.name;
-        }
-    }
+    record_ = Record::taken;
+    return true;
 }
 
-void Group::answer_join(Time now, Member& member, const Caller& caller, Answers& answers) const {
-    member.silent_until = now + member.session_timeout;
-    JoinAnswer answer;
-    answer.to = caller;
-    answer.generation = generation_;
-    answer.protocol = protocol_;
-    answer.leader = leader_;
-    answer.member = member.id;
-    if (member.id == leader_) {
-        for (const Member& each : members_) {
-            ByteSpan const metadata = each.metadata_for(protocol_);
-            answer.members.push_back(Protocol{each.id, Bytes{metadata.begin(), metadata.end()}});
-        }
-    }
-    answers.joins.push_back(std::move(answer));
+void Group::on_stored(const Step& step) {
+    record_ = Record::stored;
+    advance(step);
 }
 
 // ---------------------------------------------------------------------------------------------
 // A generation
 
-KafkaError Group::check(std::string_view member, std::int32_t generation, Member*& found) {
-    found = find(member);
-    return found == nullptr            ? KafkaError::unknown_member_id
-           : generation != generation_ ? KafkaError::illegal_generation
-                                       : KafkaError::none;
+KafkaError Group::hear_from(const Step& step, const Sender& sender, Member*& found) {
+    if (KafkaError const error = roster_.identify(sender, found); error != KafkaError::none) {
+        return error;
+    }
+    if (sender.generation != generation_ || !found->in_generation) {
+        return KafkaError::illegal_generation;
+    }
+    found->renew_session(step.now);
+    return KafkaError::none;
 }
 
-void Group::sync(Time now, std::string_view member, std::int32_t generation,
-                 std::vector<Assignment> assignments, const Caller& caller, Answers& answers) {
-    Member* found = nullptr;
-    KafkaError error = check(member, generation, found);
+void Group::sync(const Step& step, const Sender& sender, std::vector<Assignment> assignments,
+                 const Caller& caller) {
+    Member* member = nullptr;
+    KafkaError error = hear_from(step, sender, member);
     if (error == KafkaError::none && state_ == GroupState::preparing) {
         error = KafkaError::rebalance_in_progress;
     }
     if (error != KafkaError::none) {
-        answers.syncs.push_back(SyncAnswer{caller, error, {}});
+        step.answers.syncs.push_back(SyncAnswer{caller, error});
         return;
     }
-    found->silent_until = now + found->session_timeout;
-    if (state_ == GroupState::stable) {
-        answers.syncs.push_back(
-            SyncAnswer{caller, KafkaError::none, found->assignment, found->id, generation_});
-        return;
-    }
-    found->syncing.push_back(caller);
-    if (member != leader_) {
-        return;
-    }
-    for (Assignment& assignment : assignments) {
-        if (Member* const to = find(assignment.member)) {
-            to->assignment = std::move(assignment.bytes);
+    member->syncing.push_back(caller);
+    member->sync_by = Time::never();
+    if (member->id == leader_ && state_ == GroupState::completing) {
+        for (Assignment& assignment : assignments) {
+            if (Member* const to = roster_.find(assignment.member)) {
+                to->assignment = std::move(assignment.bytes);
+            }
         }
+        state_ = GroupState::stable;
+        record_ = Record::changed;
     }
-    state_ = GroupState::stable;
-    complete_by_ = Time::never();
-    for (Member& each : members_) {
-        for (const Caller& waiting : std::exchange(each.syncing, {})) {
-            answers.syncs.push_back(
-                SyncAnswer{waiting, KafkaError::none, each.assignment, each.id, generation_});
-            each.silent_until = now + each.session_timeout;
-        }
-    }
+    advance(step);
 }
 
-KafkaError Group::heartbeat(Time now, std::string_view member, std::int32_t generation) {
-    Member* found = nullptr;
-    KafkaError const error = check(member, generation, found);
-    if (error != KafkaError::none) {
-        return error;
-    }
-    found->silent_until = now + found->session_timeout;
-    return state_ == GroupState::preparing ? KafkaError::rebalance_in_progress : KafkaError::none;
+KafkaError Group::heartbeat(const Step& step, const Sender& sender) {
+    Member* member = nullptr;
+    KafkaError const error = hear_from(step, sender, member);
+    return error == KafkaError::none && state_ == GroupState::preparing
+               ? KafkaError::rebalance_in_progress
+               : error;
 }
 
-KafkaError Group::may_commit(Time now, std::string_view member, std::int32_t generation) {
-    if (generation < 0 && members_.empty()) {
+KafkaError Group::may_commit(const Step& step, const Sender& sender) {
+    if (sender.generation < 0 && members().empty()) {
         return KafkaError::none;
     }
-    Member* found = nullptr;
-    KafkaError const error = check(member, generation, found);
-    if (error != KafkaError::none) {
-        return error;
-    }
-    found->silent_until = now + found->session_timeout;
+    Member* member = nullptr;
+    KafkaError const error = hear_from(step, sender, member);
     // While members join again, they commit what they have consumed in their last generation. Once
     // the next one has begun, another member may already read their partitions.
-    return state_ == GroupState::completing ? KafkaError::rebalance_in_progress : KafkaError::none;
+    return error == KafkaError::none && state_ == GroupState::completing
+               ? KafkaError::rebalance_in_progress
+               : error;
 }
 
 // ---------------------------------------------------------------------------------------------
 // The end of a membership
 
-KafkaError Group::leave(Time now, std::string_view member, Answers& answers) {
-    if (find(member) == nullptr) {
-        return KafkaError::unknown_member_id;
+KafkaError Group::leave(const Step& step, const Sender& sender) {
+    Member* member = nullptr;
+    KafkaError const error = roster_.identify(sender, member);
+    if (error != KafkaError::none) {
+        return error;
     }
-    remove(now, {std::string{member}}, answers);
+    remove_if(step, [member](const Member& each) { return &each == member; });
+    advance(step);
     return KafkaError::none;
 }
 
-void Group::remove(Time now, const std::vector<std::string>& ids, Answers& answers) {
-    if (ids.empty()) {
-        return;
+std::size_t Group::remove_if(const Step& step, const std::function<bool(const Member&)>& goes) {
+    std::size_t const removed = roster_.remove_if(step, goes);
+    if (removed == 0) {
+        return 0;
     }
-    for (const std::string& id : ids) {
-        auto const at = std::ranges::find(members_, id, &Member::id);
-        CHECK(at != members_.end());
-        refuse_requests(*at, KafkaError::unknown_member_id, answers);
-        members_.erase(at);
+    if (!members().empty()) {
+        prepare(step);
+        return removed;
     }
-    if (state_ != GroupState::preparing) {
-        prepare(now, answers);
-    }
-    maybe_complete(now, answers);
+    state_ = GroupState::empty;
+    protocol_.clear();
+    leader_.clear();
+    return removed;
 }
 
-void Group::on_connection_closed(Time now, ConnectionId connection, Answers& answers) {
-    std::vector<std::string> lost;
-    for (Member& member : members_) {
-        if (drop_callers(member.joining, connection)) {
-            if (member.silent_until == Time{}) {  // no answer ever told the member its id
-                lost.push_back(member.id);
-            }
-            member.silent_until = now + member.session_timeout;
-        }
-        if (drop_callers(member.syncing, connection)) {
-            member.silent_until = now + member.session_timeout;
-        }
+void Group::on_connection_closed(const Step& step, ConnectionId connection) {
+    for (Member& member : roster_.members()) {
+        member.drop_requests(step.now, connection);
     }
-    remove(now, lost, answers);
+    advance(step);
 }
 
-void Group::on_deadline(Time now, Answers& answers) {
-    bool const lacks_assignment = state_ == GroupState::completing && complete_by_ <= now;
-    std::vector<std::string> silent;
-    for (const Member& member : members_) {
-        if (!member.waits() && (member.silent_until <= now || lacks_assignment)) {
-            silent.push_back(member.id);
-        }
+void Group::refuse_waiting(const Step& step, KafkaError error) {
+    for (Member& member : roster_.members()) {
+        member.refuse_joins(step, error);
+        member.refuse_syncs(step, error);
     }
-    remove(now, silent, answers);
-    maybe_complete(now, answers);
+    advance(step);
 }
 
-void Group::refuse_waiting(KafkaError error, Answers& answers) {
-    for (Member& member : members_) {
-        refuse_requests(member, error, answers);
+void Group::on_deadline(const Step& step) {
+    if (store_by_ <= step.now) {
+        step.probes.reached(Probe::generation_not_stored);
+        refuse_waiting(step, KafkaError::coordinator_not_available);
     }
+    step.probes.reached(Probe::member_missed_sync, remove_if(step, [&](const Member& member) {
+                            return !member.waits() && member.sync_by <= step.now;
+                        }));
+    step.probes.reached(Probe::member_session_ended, remove_if(step, [&](const Member& member) {
+                            return !member.waits() && member.silent_until <= step.now;
+                        }));
+    advance(step);
 }
 
 Time Group::next_deadline() const {
-    Time deadline = Time::never();
+    Time deadline = store_by_;
     bool all = true;
-    for (const Member& member : members_) {
+    for (const Member& member : members()) {
         all = all && member.has_joined();
-        deadline = member.waits() ? deadline : std::min(deadline, member.silent_until);
+        if (!member.waits()) {
+            deadline = std::min({deadline, member.silent_until, member.sync_by});
+        }
     }
-    return std::min(deadline, state_ == GroupState::preparing && all ? settles_at_ : complete_by_);
+    return state_ == GroupState::preparing ? std::min(deadline, all ? settles_at_ : complete_by_)
+                                           : deadline;
 }
 
 }  // namespace broker::groups

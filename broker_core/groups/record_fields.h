@@ -4,6 +4,7 @@
 #include "broker_core/base/bytes.h"
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -32,6 +33,22 @@ inline void append_string(Bytes& target, std::string_view text) {
 inline std::string read_string(ByteReader& reader) {
     ByteSpan const bytes = read_field<std::int16_t>(reader);
     return {reinterpret_cast<const char*>(bytes.data()), bytes.size()};
+}
+
+inline void append_nullable_string(Bytes& target, std::optional<std::string_view> text) {
+    if (text) {
+        append_string(target, *text);
+    } else {
+        append_be(target, std::int16_t{-1});
+    }
+}
+
+inline std::optional<std::string> read_nullable_string(ByteReader& reader) {
+    if (ByteReader ahead = reader; ahead.be<std::int16_t>() == -1) {
+        reader = ahead;
+        return std::nullopt;
+    }
+    return read_string(reader);
 }
 
 }  // namespace broker::groups

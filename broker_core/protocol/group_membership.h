@@ -121,6 +121,9 @@ struct HeartbeatResponse {
     friend bool operator==(const HeartbeatResponse&, const HeartbeatResponse&) = default;
 };
 
+/// From this version of LeaveGroup on, a request lists members, and each gets its own error.
+inline constexpr std::int16_t leave_version_with_members = 3;
+
 struct LeavingMember {
     std::string_view id{};  // may be empty if the instance is named
     std::optional<std::string_view> instance{};

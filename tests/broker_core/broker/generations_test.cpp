@@ -34,6 +34,11 @@ struct MemberBench : test::GroupBench {
         protocol::HeartbeatRequest const beat{"g", joined.generation, joined.member};
         return ask(number, beat, 2, protocol::decode_heartbeat_response).error;
     }
+    KafkaError leave(std::uint32_t number) {
+        return ask(number, protocol::LeaveGroupRequest{"g", joined.member}, 1,
+                   protocol::decode_leave_group_response)
+            .error;
+    }
     void fail_over() {
         kill(1);
         serve_groups(2);
@@ -94,8 +99,7 @@ TEST_CASE("generations: a resumed member that stays silent is removed", "[broker
 TEST_CASE("generations: a group that all have left stays empty", "[broker]") {
     MemberBench bench;
     REQUIRE(bench.assign(1).error == KafkaError::none);
-    bench.ask(1, protocol::LeaveGroupRequest{"g", bench.joined.member}, 1,
-              protocol::decode_leave_group_response);
+    REQUIRE(bench.leave(1) == KafkaError::none);
     bench.fail_over();
     CHECK(bench.heartbeat(2) == KafkaError::unknown_member_id);
 }
@@ -114,17 +118,28 @@ TEST_CASE("generations: no member gets partitions before a quorum has stored the
           KafkaError::not_coordinator);
 }
 
-TEST_CASE("generations: a member that expires while it waits gets no partitions", "[broker]") {
-    MemberBench bench;
+TEST_CASE("generations: a full disk refuses them, and keeps its reserve", "[broker]") {
+    Tuning tuning = test::immediate_groups();
+    tuning.wal.segment_bytes = 4096;
+    MemberBench bench{tuning};
+    bench.kill(3);
+    bench.disk(2).full = true;
+    bench.disk(2).reserve = 1 << 20;
+    const Replica& replica = *bench.node(1).replica(test::offsets_partition);
+    for (int offset = 0; !rejects_records(replica); ++offset) {
+        bench.request(1, 1, MemberBench::to_commit(offset, "other"), 6);
+        bench.pass(100_ms);
+        REQUIRE(bench.take_committed(1) == KafkaError::none);
+        REQUIRE(offset < 500);
+    }
+    LogIndex const last = replica.wal().progress().last_index();
+
     bench.send_assignment(1);
+    bench.pass(6_s);
 
-    bench.pause(61_s);  // its session ends before the generation is committed
-    bench.settle();
-
-    protocol::SyncGroupResponse const synced =
-        bench.take_response(1, 2, protocol::decode_sync_group_response);
-    CHECK(synced.error == KafkaError::unknown_member_id);
-    CHECK(synced.assignment.empty());
+    CHECK(bench.take_response(1, 2, protocol::decode_sync_group_response).error ==
+          KafkaError::coordinator_not_available);
+    CHECK(replica.wal().progress().last_index() == last);
 }
 
 TEST_CASE("generations: they outlive rewrites of the log", "[broker]") {
@@ -140,14 +155,14 @@ TEST_CASE("generations: they outlive rewrites of the log", "[broker]") {
     CHECK(bench.heartbeat(2) == KafkaError::none);
 }
 
-TEST_CASE("generations: one that is too large for the log is served, but not resumed", "[broker]") {
+TEST_CASE("generations: one that is too large for the log is served, but not kept", "[broker]") {
     Tuning tuning = test::immediate_groups();
     tuning.broker.message_max_bytes = 10'000;
     MemberBench bench{tuning};
     bench.assignment.assign(6'000, 'x');
     CHECK(bench.assign(1).assignment.size() == 6'000);
     bench.fail_over();
-    CHECK(bench.heartbeat(2) == KafkaError::unknown_member_id);
+    CHECK(bench.heartbeat(2) == KafkaError::rebalance_in_progress);
 }
 
 TEST_CASE("generations: a stop tells a consumer that waits to look for the next coordinator",

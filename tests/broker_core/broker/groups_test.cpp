@@ -220,12 +220,12 @@ TEST_CASE("groups: a fetch of offsets right behind a commit reads that commit", 
 TEST_CASE("groups: a broker that leads again gives no member id twice", "[broker]") {
     GroupBench bench;
     protocol::JoinGroupRequest join;
-    join.group = "g";
     join.session_timeout_ms = 10'000;
     join.protocol_type = "consumer";
     join.protocols.push_back({"range", as_bytes("m")});
     std::set<std::string> ids;
-    for (int life = 0; life < 2; ++life) {
+    for (std::string_view const group : {"g", "h"}) {
+        join.group = group;
         bench.serve_groups(1);
         bench.request(1, 1, join, 3);
         bench.pass(1_s);

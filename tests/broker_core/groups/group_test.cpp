@@ -1,71 +1,11 @@
 // Tests of a consumer group: membership, generations, and the order of its answers.
 #include "broker_core/base/random.h"
-#include "broker_core/groups/coordinator.h"
-
-#include <catch2/catch.hpp>
+#include "tests/broker_core/groups/coordinator_bench.h"
 
 #include <map>
 #include <set>
 
 namespace broker::groups {
-namespace {
-
-/// One coordinator, and consumers that send one request at a time.
-struct Bench {
-    Coordinator coordinator{7};
-    Time now{1'000'000'000};
-    std::uint64_t slot = 0;
-
-    Caller caller(std::uint64_t connection) { return Caller{ConnectionId{connection}, ++slot}; }
-
-    Caller join(std::uint64_t connection, std::string member = {},
-                std::vector<Protocol> protocols = {{"range", Bytes{std::byte{1}}}}) {
-        Caller const from = caller(connection);
-        coordinator.join(now, "g",
-                         JoinRequest{std::move(member), "c" + std::to_string(connection), 10_s,
-                                     60_s, "consumer", std::move(protocols)},
-                         from);
-        return from;
-    }
-    Caller sync(const JoinAnswer& joined, std::vector<Assignment> assignments = {}) {
-        Caller const from = caller(joined.to.connection.value());
-        coordinator.sync(now, "g", joined.member, joined.generation, std::move(assignments), from);
-        return from;
-    }
-    void pass(Duration time) {
-        Time const until = now + time;
-        while (coordinator.next_deadline() <= until) {
-            now = std::max(now, coordinator.next_deadline());
-            coordinator.on_deadline(now);
-        }
-        now = until;
-    }
-    std::vector<JoinAnswer> joined() { return std::exchange(coordinator.answers().joins, {}); }
-    std::vector<SyncAnswer> synced() { return std::exchange(coordinator.answers().syncs, {}); }
-
-    /// A stable group of these consumers; the first one leads it.
-    std::vector<JoinAnswer> form(std::uint64_t consumers) {
-        for (std::uint64_t each = 1; each <= consumers; ++each) {
-            join(each);
-        }
-        pass(1_s);
-        std::vector<JoinAnswer> members = joined();
-        REQUIRE(members.size() == consumers);
-        std::vector<Assignment> assignments;
-        for (const JoinAnswer& member : members) {
-            assignments.push_back({member.member, Bytes{std::byte{9}}});
-        }
-        sync(members[0], assignments);
-        for (std::size_t i = 1; i < members.size(); ++i) {
-            sync(members[i]);
-        }
-        REQUIRE(synced().size() == consumers);
-        REQUIRE(coordinator.groups().at("g").state() == GroupState::stable);
-        return members;
-    }
-};
-
-}  // namespace
 
 TEST_CASE("groups: the coordinator bounds the member list that the leader gets", "[groups]") {
     Bench bench;
@@ -90,12 +30,12 @@ TEST_CASE("groups: the coordinator bounds the member list that the leader gets",
     std::vector<JoinAnswer> const grown = bench.joined();
     REQUIRE(grown.size() == 1);
     CHECK(static_cast<int>(grown[0].error) == 81);
-    CHECK(bench.coordinator.groups().at("g").state() == GroupState::completing);
+    CHECK(bench.group().state() == GroupState::completing);
 
     // Its former metadata does not count against it.
     bench.join(1, members[0].member, of_mib(1));
     CHECK(bench.joined().empty());
-    CHECK(bench.coordinator.groups().at("g").state() == GroupState::preparing);
+    CHECK(bench.group().state() == GroupState::preparing);
 }
 
 TEST_CASE("groups: a member that repeats a request gets the same answer to both", "[groups]") {
@@ -142,8 +82,8 @@ TEST_CASE("groups: a member waits while one of its connections is open", "[group
 
 TEST_CASE("groups: an empty group takes a commit without a generation from anyone", "[groups]") {
     Bench bench;
-    CHECK(bench.coordinator.may_commit(bench.now, "g", "former", -1) == KafkaError::none);
-    CHECK(bench.coordinator.may_commit(bench.now, "g", "former", 1) ==
+    CHECK(bench.coordinator.may_commit(bench.now, "g", {"former", -1}) == KafkaError::none);
+    CHECK(bench.coordinator.may_commit(bench.now, "g", {"former", 1}) ==
           KafkaError::unknown_member_id);
 }
 
@@ -154,16 +94,12 @@ TEST_CASE("groups: a resumed group asks its members for their other protocols", 
     first.pass(1_s);
     JoinAnswer const member = first.joined().at(0);
     first.sync(member);
-    Bench next;
-    next.coordinator = Coordinator{8};
-    next.coordinator.generations().load(
-        partition::RecordBatchView{first.coordinator.generations().take_changes(0).at(0)}, Term{1});
-    next.coordinator.resume(next.now);
+    Bench next{{}, 8};
+    next.resume(first.log);
 
     next.join(2, {}, {both[1]});
     CHECK(next.joined().at(0).error == KafkaError::coordinator_load_in_progress);
-    CHECK(next.coordinator.heartbeat(next.now, "g", member.member, member.generation) ==
-          KafkaError::rebalance_in_progress);
+    CHECK(next.heartbeat(member) == KafkaError::rebalance_in_progress);
     next.join(1, member.member, both);
     next.joined();
     next.join(2, {}, {both[1]});
@@ -175,7 +111,7 @@ TEST_CASE("groups: a resumed group asks its members for their other protocols", 
 TEST_CASE("groups: no generation outlives the commits of a broker that stores none", "[groups]") {
     Bench bench;
     bench.form(1);
-    Bytes const generation = bench.coordinator.generations().take_changes(0).at(0);
+    Bytes const generation = bench.log.back();
     OffsetBatches batches;
     batches.commit("g", {"orders", 0}, {});
     Bytes const commit = batches.take().at(0);
@@ -254,19 +190,18 @@ TEST_CASE("groups: a newcomer makes the others join again", "[groups]") {
 
     CHECK(bench.joined().empty());
     for (const JoinAnswer& member : old) {
-        CHECK(bench.coordinator.heartbeat(bench.now, "g", member.member, member.generation) ==
-              KafkaError::rebalance_in_progress);
+        CHECK(bench.heartbeat(member) == KafkaError::rebalance_in_progress);
         // What it has consumed until now still counts.
-        CHECK(bench.coordinator.may_commit(bench.now, "g", member.member, member.generation) ==
+        CHECK(bench.coordinator.may_commit(bench.now, "g", {member.member, member.generation}) ==
               KafkaError::none);
         bench.join(member.to.connection.value(), member.member);
     }
     std::vector<JoinAnswer> const joined = bench.joined();
     REQUIRE(joined.size() == 3);
     CHECK(joined[0].generation == old[0].generation + 1);
-    CHECK(bench.coordinator.may_commit(bench.now, "g", old[1].member, old[1].generation) ==
+    CHECK(bench.coordinator.may_commit(bench.now, "g", {old[1].member, old[1].generation}) ==
           KafkaError::illegal_generation);
-    CHECK(bench.coordinator.may_commit(bench.now, "g", old[1].member, joined[0].generation) ==
+    CHECK(bench.coordinator.may_commit(bench.now, "g", {old[1].member, joined[0].generation}) ==
           KafkaError::rebalance_in_progress);
 }
 
@@ -277,8 +212,7 @@ TEST_CASE("groups: a silent member is removed after its session timeout", "[grou
     const JoinAnswer& alive = old[1 - silent];
     for (int i = 0; i < 12; ++i) {
         bench.pass(1_s);
-        KafkaError const error =
-            bench.coordinator.heartbeat(bench.now, "g", alive.member, alive.generation);
+        KafkaError const error = bench.heartbeat(alive);
         CHECK(error == (i < 9 ? KafkaError::none : KafkaError::rebalance_in_progress));
     }
 
@@ -287,8 +221,7 @@ TEST_CASE("groups: a silent member is removed after its session timeout", "[grou
     std::vector<JoinAnswer> const joined = bench.joined();
     REQUIRE(joined.size() == 1);
     CHECK(joined[0].leader == alive.member);
-    CHECK(bench.coordinator.heartbeat(bench.now, "g", old[silent].member, old[silent].generation) ==
-          KafkaError::unknown_member_id);
+    CHECK(bench.heartbeat(old[silent]) == KafkaError::unknown_member_id);
 }
 
 TEST_CASE("groups: a member that does not join again loses its place", "[groups]") {
@@ -299,11 +232,10 @@ TEST_CASE("groups: a member that does not join again loses its place", "[groups]
     // The second one only sends heartbeats, for longer than the rebalance timeout.
     for (int i = 0; i < 61; ++i) {
         bench.pass(1_s);
-        (void)bench.coordinator.heartbeat(bench.now, "g", old[1].member, old[1].generation);
+        bench.heartbeat(old[1]);
     }
     CHECK(bench.joined().size() == 2);
-    CHECK(bench.coordinator.heartbeat(bench.now, "g", old[1].member, old[1].generation) ==
-          KafkaError::unknown_member_id);
+    CHECK(bench.heartbeat(old[1]) == KafkaError::unknown_member_id);
 }
 
 TEST_CASE("groups: a leader that vanishes before its assignment is replaced", "[groups]") {
@@ -332,7 +264,7 @@ TEST_CASE("groups: a leader that sends heartbeats but no assignment is removed",
     bench.sync(joined[1]);
     for (int i = 0; i < 59; ++i) {
         bench.pass(1_s);
-        (void)bench.coordinator.heartbeat(bench.now, "g", joined[0].member, joined[0].generation);
+        bench.heartbeat(joined[0]);
     }
     CHECK(bench.synced().empty());
 
@@ -341,8 +273,7 @@ TEST_CASE("groups: a leader that sends heartbeats but no assignment is removed",
     std::vector<SyncAnswer> const told = bench.synced();
     REQUIRE(told.size() == 1);
     CHECK(told[0].error == KafkaError::rebalance_in_progress);
-    CHECK(bench.coordinator.heartbeat(bench.now, "g", joined[0].member, joined[0].generation) ==
-          KafkaError::unknown_member_id);
+    CHECK(bench.heartbeat(joined[0]) == KafkaError::unknown_member_id);
 }
 
 TEST_CASE("groups: several sessions can end together with the rebalance timeout", "[groups]") {
@@ -377,15 +308,16 @@ TEST_CASE("groups: whatever consumers do, each request gets one answer", "[group
         for (int step = 0; step < 100; ++step) {
             std::size_t const recent = std::min<std::size_t>(known.size(), 4);
             JoinAnswer const one = known[known.size() - 1 - random.below(recent)];
+            bench.log_works = random.below(4) != 0;
             std::uint64_t const action = random.below(8);
             if (action < 3) {
                 waiting.insert(bench.join(1, action == 0 ? "" : one.member).slot);
             } else if (action < 5) {
                 waiting.insert(bench.sync(one).slot);
             } else if (action == 5) {
-                (void)bench.coordinator.heartbeat(bench.now, "g", one.member, one.generation);
+                bench.heartbeat(one);
             } else if (action == 6) {
-                (void)bench.coordinator.leave(bench.now, "g", one.member);
+                bench.leave({one.member});
             } else {  // a broker may come late to its deadlines
                 bench.now = bench.now + 1_s * (std::int64_t{1} << random.below(7));
                 bench.coordinator.on_deadline(bench.now);
@@ -395,7 +327,7 @@ TEST_CASE("groups: whatever consumers do, each request gets one answer", "[group
         bench.pass(200_s);
         take_answers();
         CHECK(waiting.empty());
-        CHECK(bench.coordinator.groups().empty());
+        CHECK((bench.coordinator.groups().empty() || bench.group().members().empty()));
     }
 }
 
@@ -408,14 +340,13 @@ TEST_CASE("groups: a consumer that never learned its id leaves with its connecti
     CHECK(bench.joined().size() == 1);  // at once, without the lost one
 }
 
-TEST_CASE("groups: leaving takes effect at once, and an empty group is forgotten", "[groups]") {
+TEST_CASE("groups: leaving takes effect at once", "[groups]") {
     Bench bench;
     std::vector<JoinAnswer> const old = bench.form(2);
-    CHECK(bench.coordinator.leave(bench.now, "g", old[0].member) == KafkaError::none);
-    CHECK(bench.coordinator.leave(bench.now, "g", old[0].member) == KafkaError::unknown_member_id);
-    CHECK(bench.coordinator.heartbeat(bench.now, "g", old[1].member, old[1].generation) ==
-          KafkaError::rebalance_in_progress);
-    CHECK(bench.coordinator.leave(bench.now, "g", old[1].member) == KafkaError::none);
+    CHECK(bench.leave({old[0].member}) == KafkaError::none);
+    CHECK(bench.leave({old[0].member}) == KafkaError::unknown_member_id);
+    CHECK(bench.heartbeat(old[1]) == KafkaError::rebalance_in_progress);
+    CHECK(bench.leave({old[1].member}) == KafkaError::none);
     CHECK(bench.coordinator.groups().empty());
     CHECK(bench.coordinator.next_deadline() == Time::never());
 }
@@ -442,9 +373,9 @@ TEST_CASE("groups: what a consumer may not do", "[groups]") {
     bench.join(2, {}, {{"another", {}}});
     CHECK(refused() == KafkaError::inconsistent_group_protocol);
     // A consumer that assigns its partitions itself, while others share them.
-    CHECK(bench.coordinator.may_commit(bench.now, "g", "", -1) == KafkaError::unknown_member_id);
-    CHECK(bench.coordinator.may_commit(bench.now, "h", "", -1) == KafkaError::none);
-    CHECK(bench.coordinator.may_commit(bench.now, "", "", -1) == KafkaError::none);
+    CHECK(bench.coordinator.may_commit(bench.now, "g", {"", -1}) == KafkaError::unknown_member_id);
+    CHECK(bench.coordinator.may_commit(bench.now, "h", {"", -1}) == KafkaError::none);
+    CHECK(bench.coordinator.may_commit(bench.now, "", {"", -1}) == KafkaError::none);
     CHECK(bench.coordinator.groups().size() == 1);
 }
 

@@ -1,0 +1,77 @@
+// Tests of what a group tells its members before the log has it, and what its successor resumes.
+#include "tests/broker_core/groups/coordinator_bench.h"
+
+namespace broker::groups {
+
+TEST_CASE("stored generations: members learn a generation once the log has it", "[groups]") {
+    Bench bench;
+    bench.log_works = false;
+    bench.join(1);
+    bench.pass(4_s);
+    CHECK(bench.joined().empty());
+    bench.log_works = true;
+    JoinAnswer const member = bench.joined().at(0);
+    CHECK(member.generation == 1);
+
+    // The next coordinator has no assignment for it, and does not use its number again.
+    Bench next{{}, 8};
+    next.resume(bench.log);
+    CHECK(next.heartbeat(member) == KafkaError::rebalance_in_progress);
+    next.join(1, member.member);
+    CHECK(next.joined().at(0).generation == 2);
+}
+
+TEST_CASE("stored generations: the commit of an earlier record releases nothing", "[groups]") {
+    Bench bench;
+    bench.log_works = false;
+    bench.join(1);
+    bench.pass(1_s);
+    std::uint64_t const first = bench.coordinator.revision();
+    bench.join(2);
+
+    bench.coordinator.on_stored(bench.now, first);
+
+    CHECK(bench.joined().empty());
+    bench.log_works = true;
+    CHECK(bench.joined().size() == 2);
+}
+
+TEST_CASE("stored generations: members are refused if the log takes too long", "[groups]") {
+    Bench bench;
+    bench.join(1);
+    bench.pass(1_s);
+    JoinAnswer const member = bench.joined().at(0);
+    bench.log_works = false;
+    bench.sync(member, {{member.member, Bytes{std::byte{5}}}});
+    bench.pass(4'999_ms);
+    CHECK(bench.synced().empty());
+    bench.pass(1_ms);
+    SyncAnswer const refused = bench.synced().at(0);
+    CHECK(refused.error == KafkaError::coordinator_not_available);
+    CHECK(refused.assignment.empty());
+
+    bench.pass(9_s);  // its session began with the refusal
+    bench.log_works = true;
+    bench.sync(member);
+    CHECK(bench.synced().at(0).assignment == Bytes{std::byte{5}});
+}
+
+TEST_CASE("stored generations: a large one loses its details, never its number", "[groups]") {
+    Tuning tuning;
+    bool const has_room_for_members = GENERATE(false, true);
+    tuning.broker.message_max_bytes = has_room_for_members ? 1'000 : 10;
+    Bench bench{tuning};
+    bench.join(1);
+    bench.pass(1_s);
+    JoinAnswer const member = bench.joined().at(0);
+    bench.sync(member, {{member.member, Bytes(1'000)}});
+    CHECK(bench.synced().at(0).assignment.size() == 1'000);
+
+    Bench next{tuning, 8};
+    next.resume(bench.log);
+
+    CHECK(next.heartbeat(member) == (has_room_for_members ? KafkaError::rebalance_in_progress
+                                                          : KafkaError::unknown_member_id));
+}
+
+}  // namespace broker::groups
