@@ -3,6 +3,8 @@
 // to, so a new leader reads the log first, and until then tells clients to wait. From then on it
 // applies each batch in the step that commits it, so every request sees all acknowledged offsets.
 // The same log has the generations of the groups (generation_table.h).
+// Their changes are appended before any later commit or deletion: a coordinator that has such a
+// record also knows which members had gone by then, and refuses their commits.
 //
 // The log does not grow without bound: once most of its records are superseded, the leader appends
 // the whole table again (offset_rewrite.h) and then deletes everything before that.
@@ -59,6 +61,8 @@ public:
     };
     // These also require takes_offsets(), and at least one record to append.
     void store_offsets(Instant now, const std::vector<Bytes>& batches, Commit commit);
+    /// Appends the changes of generations that the request has made.
+    void store_changes(Instant now, Commit commit);
     /// Deletes these offsets.
     void delete_groups(Instant now, const PartitionsOfGroups& deleted, Commit commit);
 

@@ -139,7 +139,16 @@ void GroupRequests::on_leave_group(Instant now, const ClientRequest& request,
         response.members.push_back(member);
     }
     log_.send_answers();
-    connections_.respond(request, response);
+    // The next coordinator must not resume a member that has left.
+    protocol::LeaveGroupResponse const unknown{.error = KafkaError::coordinator_not_available};
+    if (response.error != KafkaError::none || !coordinator.generations().has_changes()) {
+        connections_.respond(request, response);
+    } else if (!log_.takes_offsets()) {
+        connections_.respond(request, unknown);
+    } else {
+        log_.store_changes(now, {open_slot(request), frame_of(request.header, response),
+                                 frame_of(request.header, unknown)});
+    }
 }
 
 // ---------------------------------------------------------------------------------------------

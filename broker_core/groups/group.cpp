@@ -260,6 +260,7 @@ std::size_t Group::remove_if(const Step& step, const std::function<bool(const Me
     if (removed == 0) {
         return 0;
     }
+    record_ = Record::changed;
     if (!members().empty()) {
         prepare(step);
         return removed;

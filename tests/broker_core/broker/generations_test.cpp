@@ -139,7 +139,23 @@ TEST_CASE("generations: a full disk refuses them, and keeps its reserve", "[brok
 
     CHECK(bench.take_response(1, 2, protocol::decode_sync_group_response).error ==
           KafkaError::coordinator_not_available);
+    CHECK(bench.leave(1) == KafkaError::coordinator_not_available);
     CHECK(replica.wal().progress().last_index() == last);
+}
+
+TEST_CASE("generations: LeaveGroup is acknowledged only by a quorum", "[broker]") {
+    MemberBench bench;
+    REQUIRE(bench.assign(1).error == KafkaError::none);
+    bench.cut(1);
+    bench.request(1, 1,
+                  protocol::LeaveGroupRequest{.group = "g", .members = {{bench.joined.member}}}, 3);
+    bench.settle();
+    CHECK(bench.answers(1) == 0);
+
+    bench.pass(5_s);
+
+    CHECK(bench.take_response(1, 3, protocol::decode_leave_group_response).error ==
+          KafkaError::coordinator_not_available);
 }
 
 TEST_CASE("generations: they outlive rewrites of the log", "[broker]") {

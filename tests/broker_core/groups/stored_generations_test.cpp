@@ -74,4 +74,25 @@ TEST_CASE("stored generations: a large one loses its details, never its number",
                                                           : KafkaError::unknown_member_id));
 }
 
+TEST_CASE("stored generations: a member that was removed is not resumed", "[groups]") {
+    Bench bench;
+    std::vector<JoinAnswer> const old = bench.form(2);
+    bench.join(3);
+    if (GENERATE(false, true)) {
+        bench.leave({old[1].member});
+    } else {
+        bench.pass(11, {old[0]});
+    }
+
+    Bench next{{}, 8};
+    next.resume(bench.log);
+
+    CHECK(next.group().members().size() == 1);
+    CHECK(next.coordinator.may_commit(next.now, "g", sender_of(old[1])) ==
+          KafkaError::unknown_member_id);
+    // Its partitions need a new owner.
+    CHECK(next.heartbeat(old[0]) == KafkaError::rebalance_in_progress);
+    CHECK(next.coordinator.may_commit(next.now, "g", sender_of(old[0])) == KafkaError::none);
+}
+
 }  // namespace broker::groups
