@@ -167,7 +167,8 @@ namespace broker {
     X(generation_not_stored)     /* members waited too long for the log, and were refused */       \
     X(member_session_ended)      /* a silent member was removed from its group */                  \
     X(member_missed_rebalance)   /* a member that did not join again in time was removed */        \
-    X(member_missed_sync)        /* a member that sent no SyncGroup in time was removed */
+    X(member_missed_sync)        /* a member that sent no SyncGroup in time was removed */         \
+    X(group_expired)             /* a group without members and offsets was forgotten */
 
 enum class Probe : std::uint8_t {
 #define BROKER_PROBE_ENUMERATOR(name) name,

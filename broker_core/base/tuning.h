@@ -145,6 +145,9 @@ struct GroupTuning {
     // The ids and metadata of all members, which the leader gets in one JoinGroup response. The
     // response stays below the 100,000,000 bytes that librdkafka accepts by default.
     std::uint64_t member_list_max_bytes = 95 << 20;
+    // How long a group without members and offsets keeps its last generation, as with Kafka's
+    // offsets.retention.check.interval.ms. One with offsets keeps it until it is deleted.
+    Duration empty_retention = 600_s;
 
     friend bool operator==(const GroupTuning&, const GroupTuning&) = default;
 };

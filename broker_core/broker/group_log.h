@@ -63,7 +63,7 @@ public:
     void store_offsets(Instant now, const std::vector<Bytes>& batches, Commit commit);
     /// Appends the changes of generations that the request has made.
     void store_changes(Instant now, Commit commit);
-    /// Deletes these offsets.
+    /// Deletes empty groups: these offsets, and the last generation of each.
     void delete_groups(Instant now, const PartitionsOfGroups& deleted, Commit commit);
 
     /// Whether this broker leads, and its table may still lack the offsets that an earlier request
@@ -111,6 +111,7 @@ private:
     bool load_offsets(Replica& replica);  // returns whether it has reached the commit index
     void apply_offsets(ByteSpan batch);
     void maybe_rewrite_offsets(Instant now, Replica& replica);
+    void erase_if_without_offsets(const std::vector<std::string>& expired);
     /// Appends the changes of generations, if the log takes records now.
     void store_generations(Instant now, Replica& replica);
     /// Appends batches; the commit of the last one answers `commit`.

@@ -62,7 +62,7 @@ void Coordinator::change(Time now, std::string_view group, Act act) {
     for (const SyncAnswer& answer : std::span{answers_.syncs}.subspan(syncs)) {
         waiting_.erase(answer.to);
     }
-    if (changed.state() == GroupState::empty) {
+    if (changed.state() == GroupState::empty && changed.generation() == 0) {
         erase(name);
         return;
     }
@@ -179,14 +179,19 @@ void Coordinator::on_connection_closed(Time now, ConnectionId connection) {
     }
 }
 
-void Coordinator::on_deadline(Time now) {
+std::vector<std::string> Coordinator::on_deadline(Time now) {
     std::vector<std::string_view> due;
     for (auto at = deadlines_.begin(); at != deadlines_.end() && at->first <= now; ++at) {
         due.push_back(at->second);
     }
+    std::vector<std::string> expired;
     for (std::string_view const group : due) {
+        if (find(group)->state() == GroupState::empty) {
+            expired.emplace_back(group);
+        }
         change(now, group, [](Group& found, const Step& step) { found.on_deadline(step); });
     }
+    return expired;
 }
 
 void Coordinator::refuse_waiting(Time now, KafkaError error) {

@@ -38,7 +38,8 @@ public:
     /// Forgets an empty group and its last generation. Its offsets are the caller's to delete.
     void erase(std::string_view group);
     void on_connection_closed(Time now, ConnectionId connection);
-    void on_deadline(Time now);
+    /// Returns the groups that have now been empty for groups.empty_retention.
+    std::vector<std::string> on_deadline(Time now);
     void refuse_waiting(Time now, KafkaError error);
     [[nodiscard]] Time next_deadline() const {
         return deadlines_.empty() ? Time::never() : deadlines_.begin()->first;
@@ -51,7 +52,7 @@ public:
 
     /// Answers to requests that waited; the caller takes them.
     [[nodiscard]] Answers& answers() { return answers_; }
-    /// nullptr: it has no members.
+    /// nullptr: it has neither members nor a generation.
     [[nodiscard]] const Group* find(std::string_view group) const;
     [[nodiscard]] const std::map<std::string, Group, std::less<>>& groups() const {
         return groups_;

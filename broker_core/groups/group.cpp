@@ -13,6 +13,7 @@ void Group::resume(const Step& step, Generation generation) {
     generation_ = generation.number;
     protocol_type_ = std::move(generation.protocol_type);
     if (generation.members.empty()) {
+        kept_until_ = step.now + step.tuning.empty_retention;
         return;
     }
     step.probes.reached(Probe::group_resumed);
@@ -268,6 +269,7 @@ std::size_t Group::remove_if(const Step& step, const std::function<bool(const Me
     state_ = GroupState::empty;
     protocol_.clear();
     leader_.clear();
+    kept_until_ = step.now + step.tuning.empty_retention;
     return removed;
 }
 
@@ -287,6 +289,10 @@ void Group::refuse_waiting(const Step& step, KafkaError error) {
 }
 
 void Group::on_deadline(const Step& step) {
+    if (state_ == GroupState::empty) {
+        kept_until_ = Time::never();
+        return;
+    }
     if (store_by_ <= step.now) {
         step.probes.reached(Probe::generation_not_stored);
         refuse_waiting(step, KafkaError::coordinator_not_available);
@@ -301,6 +307,9 @@ void Group::on_deadline(const Step& step) {
 }
 
 Time Group::next_deadline() const {
+    if (state_ == GroupState::empty) {
+        return kept_until_;
+    }
     Time deadline = store_by_;
     bool all = true;
     for (const Member& member : members()) {

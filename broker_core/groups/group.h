@@ -73,6 +73,7 @@ public:
     bool take_change();
     void on_stored(const Step& step);
 
+    /// Of an empty group: the end of groups.empty_retention, if that is still ahead.
     [[nodiscard]] Time next_deadline() const;
     [[nodiscard]] GroupState state() const { return state_; }
     /// The number of the last generation that began; 0: none has.
@@ -112,6 +113,7 @@ private:
     Time settles_at_;                   // a rebalance does not end before
     Time complete_by_ = Time::never();  // while preparing
     Time store_by_ = Time::never();     // while requests wait for the log
+    Time kept_until_ = Time::never();   // while empty
 };
 
 }  // namespace broker::groups

@@ -278,6 +278,10 @@ const KnobRow rows[] = {
          "refused"),
      BROKERSIM_KNOB(groups.member_list_max_bytes),
      {}},
+    {key("groups.empty_retention", duration, 0, 31'536'000 * s,
+         "time for which a group without members and offsets keeps its last generation"),
+     BROKERSIM_KNOB(groups.empty_retention),
+     {}},
 };
 #undef BROKERSIM_KNOB
 

@@ -39,6 +39,13 @@ struct MemberBench : test::GroupBench {
                    protocol::decode_leave_group_response)
             .error;
     }
+    /// The generation that a new member gets.
+    std::int32_t join_anew(std::uint32_t number) {
+        request(number, 1, join, 3);
+        pass(1_s);
+        joined = take_response(number, 3, protocol::decode_join_group_response);
+        return joined.generation;
+    }
     void fail_over() {
         kill(1);
         serve_groups(2);
@@ -156,6 +163,53 @@ TEST_CASE("generations: LeaveGroup is acknowledged only by a quorum", "[broker]"
 
     CHECK(bench.take_response(1, 3, protocol::decode_leave_group_response).error ==
           KafkaError::coordinator_not_available);
+}
+
+TEST_CASE("generations: they go on while a group has offsets, until it is deleted", "[broker]") {
+    Tuning tuning = test::immediate_groups();
+    tuning.groups.empty_retention = 1_s;
+    tuning.groups.rewrite_from_bytes = 1;
+    tuning.groups.batch_bytes = 1;
+    MemberBench bench{tuning};
+    REQUIRE(bench.leave(1) == KafkaError::none);
+    for (std::int64_t offset = 0; bench.probe(Probe::group_offsets_rewritten) < 3; ++offset) {
+        REQUIRE(bench.commit(1, offset) == KafkaError::none);
+        REQUIRE(offset < 100);
+    }
+    bench.pass(2_s);
+    bench.fail_over();
+    bench.pass(2_s);
+    CHECK(bench.join_anew(2) == 2);
+
+    REQUIRE(bench.leave(2) == KafkaError::none);
+    REQUIRE(bench
+                .ask(2, protocol::DeleteGroupsRequest{{"g"}}, 1,
+                     protocol::decode_delete_groups_response)
+                .groups[0]
+                .error == KafkaError::none);
+    bench.boot(1);
+    bench.kill(2);
+    CHECK(bench.join_anew(bench.next_leader(2)) == 1);
+}
+
+TEST_CASE("generations: a group without offsets is forgotten after a while", "[broker]") {
+    Tuning tuning = test::immediate_groups();
+    tuning.groups.empty_retention = 3_s;
+    MemberBench bench{tuning};
+    auto const state_at = [&](std::uint32_t number) {
+        return bench
+            .ask(number, protocol::DescribeGroupsRequest{{"g"}}, 4,
+                 protocol::decode_describe_groups_response)
+            .groups[0]
+            .state;
+    };
+    REQUIRE(bench.leave(1) == KafkaError::none);
+    bench.pass(2_s);
+    CHECK(state_at(1) == "Empty");
+    bench.pass(2_s);
+    CHECK(state_at(1) == "Dead");
+    bench.fail_over();
+    CHECK(state_at(2) == "Dead");
 }
 
 TEST_CASE("generations: they outlive rewrites of the log", "[broker]") {

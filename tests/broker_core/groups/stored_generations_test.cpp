@@ -72,6 +72,7 @@ TEST_CASE("stored generations: a large one loses its details, never its number",
 
     CHECK(next.heartbeat(member) == (has_room_for_members ? KafkaError::rebalance_in_progress
                                                           : KafkaError::unknown_member_id));
+    CHECK(next.group().generation() == 1);
 }
 
 TEST_CASE("stored generations: a member that was removed is not resumed", "[groups]") {
@@ -93,6 +94,25 @@ TEST_CASE("stored generations: a member that was removed is not resumed", "[grou
     // Its partitions need a new owner.
     CHECK(next.heartbeat(old[0]) == KafkaError::rebalance_in_progress);
     CHECK(next.coordinator.may_commit(next.now, "g", sender_of(old[0])) == KafkaError::none);
+}
+
+TEST_CASE("stored generations: an empty group goes on with the next number", "[groups]") {
+    Bench bench;
+    bench.leave({bench.form(1).at(0).member});
+    Bench next{{}, 8};
+    next.resume(bench.log);
+
+    CHECK(bench.form(1).at(0).generation == 2);
+    CHECK(next.form(1).at(0).generation == 2);
+}
+
+TEST_CASE("stored generations: a group that never had one leaves no trace", "[groups]") {
+    Bench bench;
+    bench.join(1);
+    bench.coordinator.on_connection_closed(bench.now, ConnectionId{1});
+    bench.store();
+    CHECK(bench.coordinator.groups().empty());
+    CHECK(bench.log.empty());
 }
 
 }  // namespace broker::groups
