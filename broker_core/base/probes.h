@@ -168,7 +168,8 @@ namespace broker {
     X(member_session_ended)      /* a silent member was removed from its group */                  \
     X(member_missed_rebalance)   /* a member that did not join again in time was removed */        \
     X(member_missed_sync)        /* a member that sent no SyncGroup in time was removed */         \
-    X(group_expired)             /* a group without members and offsets was forgotten */
+    X(group_expired)             /* a group without members and offsets was forgotten */           \
+    X(member_id_required)        /* a new member was given its id before it joined */
 
 enum class Probe : std::uint8_t {
 #define BROKER_PROBE_ENUMERATOR(name) name,

@@ -83,6 +83,8 @@ void GroupRequests::on_join_group(Instant now, const ClientRequest& request,
     wanted.session_timeout = milliseconds(join.session_timeout_ms);
     wanted.rebalance_timeout = milliseconds(
         join.rebalance_timeout_ms <= 0 ? join.session_timeout_ms : join.rebalance_timeout_ms);
+    wanted.can_learn_id_first =
+        request.header.api_version >= protocol::join_version_with_required_id;
     wanted.protocol_type = join.protocol_type;
     for (const protocol::GroupProtocol& each : join.protocols) {
         wanted.protocols.push_back(groups::Protocol{

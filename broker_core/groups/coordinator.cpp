@@ -116,6 +116,15 @@ void Coordinator::join(Time now, std::string_view group, JoinRequest request,
     std::optional<NewId> new_id;
     if (request.member.empty()) {
         new_id = NewId{next_id(request.client)};
+        if (request.can_learn_id_first) {
+            probes_.reached(Probe::member_id_required);
+            pending_ids_.add(now, group, new_id->id, request.session_timeout);
+            answers_.joins.push_back(
+                JoinAnswer{caller, KafkaError::member_id_required, new_id->id});
+            return;
+        }
+    } else if (pending_ids_.take(now, group, request.member)) {
+        new_id = NewId{.id = request.member, .is_known = true};
     }
     waiting_.emplace(caller, group);
     change(now, group, [&](Group& found, const Step& step) {
@@ -139,6 +148,9 @@ KafkaError Coordinator::heartbeat(Time now, std::string_view group, const Sender
 }
 
 KafkaError Coordinator::leave(Time now, std::string_view group, const Sender& sender) {
+    if (pending_ids_.take(now, group, sender.member)) {
+        return KafkaError::none;
+    }
     KafkaError error{};
     change(now, group, [&](Group& found, const Step& step) { error = found.leave(step, sender); });
     return error;

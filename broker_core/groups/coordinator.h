@@ -9,6 +9,7 @@
 #include "broker_core/groups/generation_table.h"
 #include "broker_core/groups/group.h"
 #include "broker_core/groups/offset_table.h"
+#include "broker_core/groups/pending_ids.h"
 
 #include <map>
 #include <set>
@@ -28,7 +29,7 @@ public:
     /// Resumes the groups that generations() has loaded. Must precede every request.
     void resume(Time now);
 
-    /// Errors: invalid_group_id, invalid_session_timeout; the others of Group::join().
+    /// Errors: invalid_group_id, invalid_session_timeout, member_id_required; those of Group.
     void join(Time now, std::string_view group, JoinRequest request, const Caller& caller);
     void sync(Time now, std::string_view group, const Sender& sender,
               std::vector<Assignment> assignments, const Caller& caller);
@@ -57,6 +58,7 @@ public:
     [[nodiscard]] const std::map<std::string, Group, std::less<>>& groups() const {
         return groups_;
     }
+    [[nodiscard]] const PendingIds& pending_ids() const { return pending_ids_; }
     [[nodiscard]] GenerationTable& generations() { return generations_; }
     [[nodiscard]] OffsetTable& offsets() { return offsets_; }
     [[nodiscard]] const OffsetTable& offsets() const { return offsets_; }
@@ -73,6 +75,7 @@ private:
     std::uint64_t seed_;
     std::uint64_t named_ = 0;  // members
     std::map<std::string, Group, std::less<>> groups_;
+    PendingIds pending_ids_;
     GenerationTable generations_;
     std::uint64_t revision_ = 0;
     OffsetTable offsets_;

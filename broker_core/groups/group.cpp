@@ -60,6 +60,7 @@ void Group::join(const Step& step, JoinRequest request, std::optional<NewId> new
     } else {
         member = &roster_.members().emplace_back();
         member->id = std::move(new_id->id);
+        member->knows_id = new_id->is_known;
         member->update(std::move(request));
     }
     member->joining.push_back(caller);

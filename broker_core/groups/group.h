@@ -41,6 +41,7 @@ struct Generation {
 /// The id for a consumer that joins without a membership. The group has never had this id.
 struct NewId {
     std::string id;
+    bool is_known = false;  // to the consumer
 };
 
 enum class GroupState : std::uint8_t { empty, preparing, completing, stable };

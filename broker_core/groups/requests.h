@@ -56,6 +56,7 @@ struct JoinRequest {
     std::string protocol_type;
     std::vector<Protocol> protocols;  // the preferred one first
     std::string host = {};
+    bool can_learn_id_first = false;  // the client understands MEMBER_ID_REQUIRED
 };
 
 /// The part of the leader's assignment that is for one member.
