@@ -154,10 +154,10 @@ void Group::answer_waiting(const Step& step) {
                     ByteSpan const metadata = metadata_for(each.protocols, protocol_);
                     answer.members.push_back({each.id, {metadata.begin(), metadata.end()}});
                 }
-                member.sync_by = std::min(member.sync_by, sync_by);
             }
             step.answers.joins.push_back(std::move(answer));
             member.knows_id = true;
+            member.sync_by = std::min(member.sync_by, sync_by);  // KAFKA-12890
             member.renew_session(step.now);
         }
         if (state_ == GroupState::stable) {

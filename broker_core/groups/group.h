@@ -6,7 +6,7 @@
 //                             learns its leader, which gets the list of all
 //   completing -> stable      the leader has sent the assignment, and each member gets its part
 //   stable, completing -> preparing   a member joins, leaves, falls silent for its session timeout,
-//                             or leads and sends no SyncGroup within the rebalance timeout;
+//                             or sends no SyncGroup within the rebalance timeout;
 //                             heartbeats tell the others to join again
 //   any        -> empty       no member is left
 //

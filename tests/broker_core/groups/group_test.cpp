@@ -276,6 +276,27 @@ TEST_CASE("groups: a leader that sends heartbeats but no assignment is removed",
     CHECK(bench.heartbeat(joined[0]) == KafkaError::unknown_member_id);
 }
 
+TEST_CASE("groups: a follower that sends heartbeats but no SyncGroup is removed", "[groups]") {
+    Bench bench;
+    bench.join(1);
+    bench.join(2);
+    bench.pass(500_ms);
+    std::vector<JoinAnswer> const joined = bench.joined();
+    bench.sync(joined[0]);
+    bench.pass(59, joined);
+    CHECK(bench.heartbeat(joined[1]) == KafkaError::none);
+    bool const syncs = GENERATE(false, true);
+    if (syncs) {
+        bench.sync(joined[1]);
+    }
+
+    bench.pass(1_s);
+
+    CHECK(bench.heartbeat(joined[0]) ==
+          (syncs ? KafkaError::none : KafkaError::rebalance_in_progress));
+    CHECK(bench.heartbeat(joined[1]) == (syncs ? KafkaError::none : KafkaError::unknown_member_id));
+}
+
 TEST_CASE("groups: several sessions can end together with the rebalance timeout", "[groups]") {
     Bench bench;
     bench.form(2);
