@@ -169,7 +169,8 @@ namespace broker {
     X(member_missed_rebalance)   /* a member that did not join again in time was removed */        \
     X(member_missed_sync)        /* a member that sent no SyncGroup in time was removed */         \
     X(group_expired)             /* a group without members and offsets was forgotten */           \
-    X(member_id_required)        /* a new member was given its id before it joined */
+    X(member_id_required)        /* a new member was given its id before it joined */              \
+    X(instance_replaced)         /* a new process took the place of a static member */
 
 enum class Probe : std::uint8_t {
 #define BROKER_PROBE_ENUMERATOR(name) name,

@@ -85,6 +85,7 @@ void GroupRequests::on_join_group(Instant now, const ClientRequest& request,
         join.rebalance_timeout_ms <= 0 ? join.session_timeout_ms : join.rebalance_timeout_ms);
     wanted.can_learn_id_first =
         request.header.api_version >= protocol::join_version_with_required_id;
+    wanted.instance = join.instance;
     wanted.protocol_type = join.protocol_type;
     for (const protocol::GroupProtocol& each : join.protocols) {
         wanted.protocols.push_back(groups::Protocol{
@@ -107,8 +108,9 @@ void GroupRequests::on_sync_group(Instant now, const ClientRequest& request,
         assignments.push_back(groups::Assignment{
             std::string{each.id}, Bytes{each.assignment.begin(), each.assignment.end()}});
     }
-    log_.coordinator().sync(now.monotonic, sync.group, {sync.member, sync.generation},
-                            std::move(assignments), open_slot(request));
+    log_.coordinator().sync(now.monotonic, sync.group,
+                            {sync.member, sync.generation, sync.instance}, std::move(assignments),
+                            open_slot(request));
     log_.send_answers();
 }
 
@@ -117,9 +119,10 @@ void GroupRequests::on_heartbeat(Instant now, const ClientRequest& request,
     protocol::HeartbeatResponse response;
     response.error = log_.error();
     if (response.error == KafkaError::none) {
-        response.error = log_.coordinator().heartbeat(now.monotonic, heartbeat.group,
+        response.error = log_.coordinator().heartbeat(
+            now.monotonic, heartbeat.group,
 
-                                                      {heartbeat.member, heartbeat.generation});
+            {heartbeat.member, heartbeat.generation, heartbeat.instance});
     }
     connections_.respond(request, response);
 }
@@ -137,7 +140,8 @@ void GroupRequests::on_leave_group(Instant now, const ClientRequest& request,
         response.error = coordinator.leave(now.monotonic, leave.group, {leave.member});
     }
     for (protocol::LeavingMember member : leave.members) {
-        member.error = coordinator.leave(now.monotonic, leave.group, {member.id});
+        member.error = coordinator.leave(now.monotonic, leave.group,
+                                         {.member = member.id, .instance = member.instance});
         response.members.push_back(member);
     }
     log_.send_answers();
@@ -160,8 +164,8 @@ void GroupRequests::on_offset_commit(Instant now, const ClientRequest& request,
                                      const protocol::OffsetCommitRequest& commit) {
     KafkaError refusal = log_.error();
     if (refusal == KafkaError::none) {
-        refusal = log_.coordinator().may_commit(now.monotonic, commit.group,
-                                                {commit.member, commit.generation});
+        refusal = log_.coordinator().may_commit(
+            now.monotonic, commit.group, {commit.member, commit.generation, commit.instance});
     }
     if (refusal == KafkaError::none && !log_.takes_offsets()) {
         refusal = KafkaError::coordinator_not_available;
@@ -359,6 +363,7 @@ void GroupRequests::on_describe_groups(Instant /*now*/, const ClientRequest& req
         for (const groups::Member& member : group->members()) {
             protocol::DescribedMember& each = described.members.add();
             each.id = member.id;
+            each.instance = member.instance;
             each.client_id = member.client;
             each.client_host = member.host;
             each.assignment = member.assignment;

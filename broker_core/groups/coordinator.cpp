@@ -114,7 +114,11 @@ void Coordinator::join(Time now, std::string_view group, JoinRequest request,
         return;
     }
     std::optional<NewId> new_id;
-    if (request.member.empty()) {
+    if (request.instance) {  // it identifies the consumer, so no second request can add a member
+        if (request.member.empty()) {
+            new_id = NewId{next_id(*request.instance)};
+        }
+    } else if (request.member.empty()) {
         new_id = NewId{next_id(request.client)};
         if (request.can_learn_id_first) {
             probes_.reached(Probe::member_id_required);

@@ -12,6 +12,7 @@ namespace {
 
 constexpr std::int16_t generation_key_version = 2;
 constexpr std::int16_t generation_value_version = 1;
+constexpr std::int16_t version_with_instances = 3;
 constexpr std::int64_t nanoseconds_per_ms = 1'000'000;
 
 /// How much of a generation its value holds; each includes the ones before.
@@ -25,31 +26,44 @@ Bytes encode(const Group& group, Detail detail) {
         }
     }
     bool const is_assigned = detail == Detail::assignments;
+    bool const has_instances =
+        std::ranges::any_of(members, [](const Member* each) { return each->instance.has_value(); });
     using Text = std::optional<std::string_view>;
     Bytes value;
-    append_be(value, generation_value_version);
+    append_be(value, has_instances ? version_with_instances : generation_value_version);
     append_string(value, group.protocol_type());
     append_be(value, group.generation());
     append_nullable_string(value, members.empty() ? Text{} : Text{group.protocol()});
     append_nullable_string(value, is_assigned ? Text{group.leader()} : Text{});
+    if (has_instances) {
+        append_be(value, std::int64_t{-1});  // the time of the last change of state: unknown
+    }
     append_be(value, static_cast<std::int32_t>(members.size()));
     for (const Member* const member : members) {
         append_string(value, member->id);
+        if (has_instances) {
+            append_nullable_string(value, member->instance);
+        }
         append_string(value, member->client);
         append_string(value, member->host);
         for (Duration const timeout : {member->rebalance_timeout, member->session_timeout}) {
             append_be(value, static_cast<std::int32_t>(timeout.nanoseconds() / nanoseconds_per_ms));
         }
         ByteSpan const subscription = metadata_for(member->protocols, group.protocol());
-        append_field<std::int32_t>(value, is_assigned ? subscription : ByteSpan{});
+        // A static member enters the next generation even if it does not join again.
+        append_field<std::int32_t>(value,
+                                   is_assigned || member->instance ? subscription : ByteSpan{});
         append_field<std::int32_t>(value, is_assigned ? ByteSpan{member->assignment} : ByteSpan{});
     }
     return value;
 }
 
-Member read_member(ByteReader& value, const std::string& protocol) {
+Member read_member(ByteReader& value, std::int16_t version, const std::string& protocol) {
     Member member;
     member.id = read_string(value);
+    if (version == version_with_instances) {
+        member.instance = read_nullable_string(value);
+    }
     member.client = read_string(value);
     member.host = read_string(value);
     member.rebalance_timeout = Duration{value.be<std::int32_t>() * nanoseconds_per_ms};
@@ -63,7 +77,8 @@ Member read_member(ByteReader& value, const std::string& protocol) {
 
 std::optional<Generation> decode(ByteSpan bytes) {
     ByteReader value{bytes};
-    if (value.be<std::int16_t>() != generation_value_version) {
+    auto const version = value.be<std::int16_t>();
+    if (version != generation_value_version && version != version_with_instances) {
         return std::nullopt;
     }
     Generation generation;
@@ -71,8 +86,11 @@ std::optional<Generation> decode(ByteSpan bytes) {
     generation.number = value.be<std::int32_t>();
     generation.protocol = read_nullable_string(value).value_or("");
     generation.leader = read_nullable_string(value).value_or("");
+    if (version == version_with_instances) {
+        value.be<std::int64_t>();
+    }
     for (auto left = value.be<std::int32_t>(); left > 0 && value.ok(); --left) {
-        generation.members.push_back(read_member(value, generation.protocol));
+        generation.members.push_back(read_member(value, version, generation.protocol));
     }
     return value.ok() ? std::optional{std::move(generation)} : std::nullopt;
 }

@@ -2,13 +2,16 @@
 // resumes it, so that consumers keep their partitions and no number is used twice.
 //
 //   key    := int16 2, STRING group
-//   value  := int16 1, STRING protocol type, int32 generation, STRING protocol, STRING leader,
-//             int32 count, member...; a null value: the group is gone
-//   member := STRING id, STRING client, STRING host, int32 rebalance timeout in ms,
-//             int32 session timeout in ms, BYTES subscription, BYTES assignment
+//   value  := int16 version, STRING protocol type, int32 generation, STRING protocol, STRING
+//   leader,
+//             in version 3 int64 -1, int32 count, member...; a null value: the group is gone
+//   member := STRING id, in version 3 STRING instance or null, STRING client, STRING host,
+//             int32 rebalance timeout in ms, int32 session timeout in ms, BYTES subscription,
+//             BYTES assignment
 //
 // This is the format of Kafka (GroupMetadataKey, GroupMetadataValue). BYTES have an int32 length.
 // A null leader marks a generation without an assignment, whose members must join again.
+// Only groups with static members take version 3: earlier releases resume nothing but version 1.
 #pragma once
 
 #include "broker_core/groups/group.h"

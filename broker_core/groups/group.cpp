@@ -2,6 +2,7 @@
 #include "broker_core/groups/group.h"
 
 #include "broker_core/base/check.h"
+#include "broker_core/groups/consumer_protocol.h"
 
 #include <algorithm>
 #include <utility>
@@ -40,7 +41,9 @@ void Group::join(const Step& step, JoinRequest request, std::optional<NewId> new
     Member* member = nullptr;
     KafkaError error = KafkaError::none;
     if (!new_id) {
-        error = roster_.identify({.member = request.member}, member);
+        error = roster_.identify({.member = request.member, .instance = request.instance}, member);
+    } else if (request.instance) {
+        member = roster_.find_instance(*request.instance);
     }
     if (error == KafkaError::none) {
         error = check_fit(step, new_id ? new_id->id : request.member, request, member);
@@ -57,10 +60,13 @@ void Group::join(const Step& step, JoinRequest request, std::optional<NewId> new
         generation_goes_on = member->protocols == request.protocols &&
                              (state_ == GroupState::completing || member->id != leader_);
         member->update(std::move(request));
+    } else if (member != nullptr) {
+        generation_goes_on = replace(step, *member, std::move(request), std::move(new_id->id));
     } else {
         member = &roster_.members().emplace_back();
         member->id = std::move(new_id->id);
         member->knows_id = new_id->is_known;
+        member->instance = request.instance;
         member->update(std::move(request));
     }
     member->joining.push_back(caller);
@@ -87,6 +93,29 @@ KafkaError Group::check_fit(const Step& step, std::string_view id, const JoinReq
     return roster_.listed_bytes_with(id, request, member) > step.tuning.member_list_max_bytes
                ? KafkaError::group_max_size_reached
                : KafkaError::none;
+}
+
+bool Group::replace(const Step& step, Member& member, JoinRequest request, std::string new_id) {
+    step.probes.reached(Probe::instance_replaced);
+    member.refuse_joins(step, KafkaError::fenced_instance_id);
+    member.refuse_syncs(step, KafkaError::fenced_instance_id);
+    member.sync_by = Time::never();
+    // While the group completes, its leader assigns partitions to the ids that it was told.
+    bool const fits = state_ == GroupState::completing
+                          ? !member.knows_id && member.protocols == request.protocols
+                          : state_ == GroupState::stable &&
+                                may_take_over(protocol_type_, protocol_, member, request);
+    member.update(std::move(request));
+    // An id that no process has learned fences none. It stays, or a consumer that repeats its
+    // request more often than the log stores a record would never get an answer.
+    if (std::exchange(member.knows_id, false)) {
+        if (member.id == leader_) {
+            leader_ = new_id;
+        }
+        member.id = std::move(new_id);
+        record_ = Record::changed;
+    }
+    return fits && roster_.choose_protocol() == protocol_;
 }
 
 void Group::prepare(const Step& step) {
@@ -124,10 +153,12 @@ void Group::maybe_complete(const Step& step) {
     if (step.now < (all ? settles_at_ : complete_by_)) {
         return;
     }
-    step.probes.reached(Probe::member_missed_rebalance,
-                        remove_if(step, [](const Member& member) { return !member.has_joined(); }));
+    step.probes.reached(Probe::member_missed_rebalance, remove_if(step, [](const Member& member) {
+                            return !member.has_joined() && !member.instance;
+                        }));
     auto const first = std::ranges::find_if(members(), &Member::has_joined);
     if (first == members().end()) {
+        complete_by_ = step.now + roster_.rebalance_timeout();  // no member could lead
         return;
     }
     if (const Member* const leader = roster_.find(leader_);
@@ -152,7 +183,8 @@ void Group::answer_waiting(const Step& step) {
             if (member.id == leader_) {
                 for (const Member& each : members()) {
                     ByteSpan const metadata = metadata_for(each.protocols, protocol_);
-                    answer.members.push_back({each.id, {metadata.begin(), metadata.end()}});
+                    answer.members.push_back(
+                        {each.id, {metadata.begin(), metadata.end()}, each.instance});
                 }
             }
             step.answers.joins.push_back(std::move(answer));
@@ -218,6 +250,10 @@ void Group::sync(const Step& step, const Sender& sender, std::vector<Assignment>
         }
         state_ = GroupState::stable;
         record_ = Record::changed;
+    } else if (member->id == leader_ && adds_partitions(protocol_type_, members(), assignments)) {
+        // Only the leader watches the topics, so one that returns is told that it leads
+        // (KAFKA-13435). Its assignment is void, but shows the partitions that came meanwhile.
+        prepare(step);
     }
     advance(step);
 }
@@ -249,7 +285,7 @@ KafkaError Group::may_commit(const Step& step, const Sender& sender) {
 KafkaError Group::leave(const Step& step, const Sender& sender) {
     Member* member = nullptr;
     KafkaError const error = roster_.identify(sender, member);
-    if (error != KafkaError::none) {
+    if (member == nullptr || (error != KafkaError::none && !sender.member.empty())) {
         return error;
     }
     remove_if(step, [member](const Member& each) { return &each == member; });

@@ -2,8 +2,8 @@
 //
 //   empty      -> preparing   a consumer joins
 //   preparing  -> completing  every member has joined again, or the rebalance timeout is over,
-//                             which removes the others. A new generation begins, and each member
-//                             learns its leader, which gets the list of all
+//                             which removes the others unless they are static. A new generation
+//                             begins, and each member learns its leader, which gets the list of all
 //   completing -> stable      the leader has sent the assignment, and each member gets its part
 //   stable, completing -> preparing   a member joins, leaves, falls silent for its session timeout,
 //                             or sends no SyncGroup within the rebalance timeout;
@@ -14,7 +14,7 @@
 // coordinator takes them back. Until then its request waits, for at most groups.commit_timeout.
 //
 // Source: Kafka protocol guide, "Consumer groups"; KIP-62, KIP-134 (a new group waits a moment for
-// more members).
+// more members), KIP-345 (static members).
 #pragma once
 
 #include "broker_core/groups/requests.h"
@@ -62,7 +62,7 @@ public:
     /// Whether such a member may commit offsets now. Generation -1: a consumer that assigns its
     /// partitions itself, which only an empty group allows.
     KafkaError may_commit(const Step& step, const Sender& sender);
-    /// The generation does not count.
+    /// The generation does not count. An administrator names a static member by its instance alone.
     KafkaError leave(const Step& step, const Sender& sender);
     void on_connection_closed(const Step& step, ConnectionId connection);
     void on_deadline(const Step& step);
@@ -91,6 +91,9 @@ private:
     /// Why a consumer cannot join with this id and request, as `member` or, if nullptr, anew.
     KafkaError check_fit(const Step& step, std::string_view id, const JoinRequest& request,
                          const Member* member);
+    /// Gives the place of a static member to a new process with its instance id. Returns whether
+    /// the present generation can go on.
+    bool replace(const Step& step, Member& member, JoinRequest request, std::string new_id);
     /// Finds the member of the present generation that sent a request, and renews its session.
     KafkaError hear_from(const Step& step, const Sender& sender, Member*& found);
     /// Begins a rebalance, unless one is under way.

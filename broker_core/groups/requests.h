@@ -31,6 +31,7 @@ struct Caller {
 struct Sender {
     std::string_view member;
     std::int32_t generation = -1;
+    std::optional<std::string_view> instance = {};  // group.instance.id
 };
 
 /// A way to assign partitions that a member supports, and what it tells the leader for it.
@@ -56,7 +57,8 @@ struct JoinRequest {
     std::string protocol_type;
     std::vector<Protocol> protocols;  // the preferred one first
     std::string host = {};
-    bool can_learn_id_first = false;  // the client understands MEMBER_ID_REQUIRED
+    bool can_learn_id_first = false;           // the client understands MEMBER_ID_REQUIRED
+    std::optional<std::string> instance = {};  // of a static member
 };
 
 /// The part of the leader's assignment that is for one member.
@@ -69,6 +71,7 @@ struct Assignment {
 struct ListedMember {
     std::string id;
     Bytes metadata;
+    std::optional<std::string> instance;
 };
 
 struct JoinAnswer {

@@ -18,7 +18,8 @@ std::size_t listed_bytes(std::string_view id, const Consumer& consumer) {
     for (const Protocol& protocol : consumer.protocols) {
         largest = std::max(largest, protocol.metadata.size());
     }
-    return lengths_bytes + id.size() + largest;
+    return lengths_bytes + id.size() + (consumer.instance ? consumer.instance->size() : 0) +
+           largest;
 }
 
 }  // namespace
@@ -58,9 +59,17 @@ Member* Roster::find(std::string_view id) {
     return at != members_.end() ? &*at : nullptr;
 }
 
+Member* Roster::find_instance(std::string_view instance) {
+    auto const at = std::ranges::find_if(
+        members_, [&](const Member& member) { return member.instance == instance; });
+    return at != members_.end() ? &*at : nullptr;
+}
+
 KafkaError Roster::identify(const Sender& sender, Member*& found) {
-    found = find(sender.member);
-    return found == nullptr ? KafkaError::unknown_member_id : KafkaError::none;
+    found = sender.instance ? find_instance(*sender.instance) : find(sender.member);
+    return found == nullptr             ? KafkaError::unknown_member_id
+           : found->id != sender.member ? KafkaError::fenced_instance_id
+                                        : KafkaError::none;
 }
 
 std::size_t Roster::remove_if(const Step& step, const std::function<bool(const Member&)>& goes) {

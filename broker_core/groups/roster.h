@@ -14,6 +14,7 @@ namespace broker::groups {
 
 struct Member {
     std::string id;
+    std::optional<std::string> instance;  // of a static member
     std::string client;
     std::string host;
     Duration session_timeout;
@@ -32,7 +33,9 @@ struct Member {
     [[nodiscard]] bool has_joined() const { return !joining.empty(); }
     [[nodiscard]] bool waits() const { return has_joined() || !syncing.empty(); }
     /// Whether it has lost its first JoinGroup. It owns nothing, so no group needs to wait for it.
-    [[nodiscard]] bool is_stranded() const { return !waits() && !(knows_id && in_generation); }
+    [[nodiscard]] bool is_stranded() const {
+        return !instance && !waits() && !(knows_id && in_generation);
+    }
 
     void renew_session(Time now) { silent_until = now + session_timeout; }
     /// Takes over what a consumer says about itself.
@@ -50,6 +53,7 @@ public:
     [[nodiscard]] const std::vector<Member>& members() const { return members_; }
     /// nullptr: there is none.
     [[nodiscard]] Member* find(std::string_view id);
+    [[nodiscard]] Member* find_instance(std::string_view instance);
     /// Finds the member that sent a request, whatever its generation; else says why there is none.
     KafkaError identify(const Sender& sender, Member*& found);
     /// Refuses the requests of the members that it removes. Returns their number.

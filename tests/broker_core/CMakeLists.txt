@@ -17,7 +17,7 @@ target_compile_definitions(test_partition PRIVATE
     BROKERSIM_DATADRIVEN_DIR="tests/datadriven")
 brokersim_test(test_groups
     SOURCES groups/group_test.cpp groups/offsets_test.cpp groups/stored_generations_test.cpp
-            groups/pending_ids_test.cpp
+            groups/pending_ids_test.cpp groups/static_members_test.cpp
     LINK broker::groups)
 brokersim_test(test_wal
     SOURCES wal/frame_test.cpp wal/hard_state_test.cpp wal/recovery_test.cpp wal/wal_test.cpp
