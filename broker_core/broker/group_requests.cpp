@@ -15,6 +15,8 @@ constexpr std::string_view lacks_topic =
     "consumer groups need the topic __consumer_offsets: start every broker with --topic "
     "__consumer_offsets";
 constexpr std::string_view only_groups = "this broker coordinates consumer groups only";
+constexpr std::string_view lacks_transactions =
+    "this broker has no transactions: remove transactional.id";
 
 constexpr std::size_t metadata_max_bytes = 4096;  // Kafka's offset.metadata.max.bytes
 
@@ -45,7 +47,11 @@ void GroupRequests::on_find_coordinator(Instant now, const ClientRequest& reques
         env_.offsets_partition
             ? leaders_.leadership_of(*env_.offsets_partition, now.monotonic).leader
             : BrokerId{};
-    if (find.key_type != protocol::coordinator_of_group) {
+    if (find.key_type == protocol::coordinator_of_transactions) {
+        // librdkafka repeats the request forever after any error but one of authorization.
+        response.error = KafkaError::transactional_id_authorization_failed;
+        response.error_message = lacks_transactions;
+    } else if (find.key_type != protocol::coordinator_of_group) {
         response.error = KafkaError::invalid_request;
         response.error_message = only_groups;
     } else if (!env_.offsets_partition) {

@@ -2,6 +2,7 @@
 #include "broker_core/server/unsupported_requests.h"
 
 #include "broker_core/protocol/frame.h"
+#include "broker_core/protocol/group_admin.h"
 
 #include <fmt/core.h>
 
@@ -18,6 +19,16 @@ std::string printable_client_id(const protocol::RequestHeader& header) {
     return id;
 }
 
+/// A transactional producer begins by looking for its coordinator.
+bool asks_for_transactions(const protocol::RequestFrame& frame) {
+    if (frame.header.api_key != static_cast<std::int16_t>(protocol::ApiKey::find_coordinator)) {
+        return false;
+    }
+    auto const find =
+        protocol::decode_find_coordinator_request(frame.body, frame.header.api_version);
+    return find && find->key_type == protocol::coordinator_of_transactions;
+}
+
 }  // namespace
 
 std::optional<std::string> UnsupportedRequests::report(ByteSpan request) {
@@ -30,9 +41,13 @@ std::optional<std::string> UnsupportedRequests::report(ByteSpan request) {
     // Every version of ApiVersions gets a response (KIP-511).
     bool const is_answered = api != nullptr && (api->key == protocol::ApiKey::api_versions ||
                                                 protocol::offers(api->key, header.api_version));
-    if (is_answered || reported_.size() == reports_max ||
+    if ((is_answered && !asks_for_transactions(*frame)) || reported_.size() == reports_max ||
         !reported_.emplace(header.api_key, header.api_version).second) {
         return std::nullopt;
+    }
+    if (is_answered) {
+        return fmt::format("refuses client \"{}\": transactions are not supported",
+                           printable_client_id(header));
     }
     std::string const why =
         api == nullptr ? fmt::format("API key {} is not supported", header.api_key)

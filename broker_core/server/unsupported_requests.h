@@ -1,4 +1,4 @@
-// Tells an operator why the broker closes the connections of a client.
+// Tells an operator why the broker closes the connections of a client, or refuses its transactions.
 //
 // The Kafka protocol has no response to a request in an unknown version, so the client sees only a
 // closed connection. It then connects again and again: each version of a request costs one line.

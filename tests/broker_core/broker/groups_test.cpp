@@ -24,6 +24,15 @@ TEST_CASE("groups: any broker names the one that serves them", "[broker]") {
     CHECK(bench.committed(1).error == KafkaError::not_coordinator);
 }
 
+TEST_CASE("groups: a transactional producer gets an error that ends its attempts", "[broker]") {
+    GroupBench bench;
+    auto const found =
+        bench.ask(1, protocol::FindCoordinatorRequest{"t", protocol::coordinator_of_transactions},
+                  2, protocol::decode_find_coordinator_response);
+    CHECK(found.error == KafkaError::transactional_id_authorization_failed);
+    CHECK(found.error_message.value_or("").find("no transactions") != std::string_view::npos);
+}
+
 TEST_CASE("groups: without the topic for their offsets, clients learn why", "[broker]") {
     ClusterBench bench{1};
     bench.elect(1);
