@@ -170,7 +170,8 @@ namespace broker {
     X(member_missed_sync)        /* a member that sent no SyncGroup in time was removed */         \
     X(group_expired)             /* a group without members and offsets was forgotten */           \
     X(member_id_required)        /* a new member was given its id before it joined */              \
-    X(instance_replaced)         /* a new process took the place of a static member */
+    X(instance_replaced)         /* a new process took the place of a static member */             \
+    X(offset_fetch_hung_up)      /* a broker closed a connection to redirect an OffsetFetch */
 
 enum class Probe : std::uint8_t {
 #define BROKER_PROBE_ENUMERATOR(name) name,

@@ -40,6 +40,16 @@ std::string_view name_of(groups::GroupState state) {
 
 }  // namespace
 
+void GroupRequests::on_api_versions(ConnectionId connection,
+                                    const protocol::ApiVersionsRequest& client) {
+    // Its bindings give their own names, such as node-rdkafka and confluent-kafka-python.
+    std::string_view const name = client.client_software_name;
+    if (env_.offsets_partition &&
+        (name.find("rdkafka") != std::string_view::npos || name.starts_with("confluent-kafka"))) {
+        of_librdkafka_.insert(connection);
+    }
+}
+
 void GroupRequests::on_find_coordinator(Instant now, const ClientRequest& request,
                                         const protocol::FindCoordinatorRequest& find) {
     protocol::FindCoordinatorResponse response;
@@ -259,6 +269,8 @@ void GroupRequests::on_replica_removed() {
 }
 
 void GroupRequests::forget(ConnectionId connection) {
+    of_librdkafka_.erase(connection);
+    hung_up_.erase(connection);
     std::erase_if(parked_,
                   [=](const OffsetFetch& each) { return each.caller.connection == connection; });
 }
@@ -273,6 +285,14 @@ bool GroupRequests::serve_offset_fetch(const OffsetFetch& read) {
         *protocol::decode_offset_fetch_request(read.request, read.version);
     protocol::OffsetFetchResponse response;
     response.error = read.lost ? KafkaError::not_coordinator : log_.error();
+    // After NOT_COORDINATOR librdkafka never asks for these offsets again, and reads nothing. After
+    // a closed connection it looks for the coordinator and repeats the request.
+    if (response.error == KafkaError::not_coordinator &&
+        of_librdkafka_.contains(read.caller.connection)) {
+        env_.probes.reached(Probe::offset_fetch_hung_up);
+        hung_up_.insert(read.caller.connection);
+        return true;
+    }
     const groups::OffsetTable::OfGroup* const offsets =
         response.error == KafkaError::none ? log_.coordinator().offsets().find(fetch.group)
                                            : nullptr;

@@ -7,11 +7,14 @@
 #include "broker_core/broker/leaders.h"
 #include "broker_core/broker/node_env.h"
 #include "broker_core/broker/replica_set.h"
+#include "broker_core/protocol/api_versions.h"
 #include "broker_core/protocol/group_admin.h"
 #include "broker_core/protocol/group_membership.h"
 #include "broker_core/protocol/group_offsets.h"
 
 #include <optional>
+#include <set>
+#include <utility>
 #include <vector>
 
 namespace broker {
@@ -22,6 +25,7 @@ public:
                   const Leaders& leaders, GroupLog& log)
         : env_{env}, replicas_{replicas}, connections_{connections}, leaders_{leaders}, log_{log} {}
 
+    void on_api_versions(ConnectionId connection, const protocol::ApiVersionsRequest& client);
     void on_find_coordinator(Instant now, const ClientRequest& request,
                              const protocol::FindCoordinatorRequest& find);
     void on_join_group(Instant now, const ClientRequest& request,
@@ -48,8 +52,14 @@ public:
     void on_proofs(const std::vector<raft::ReadReady>& proofs);
     /// The proofs of a removed replica never complete.
     void on_replica_removed();
+    /// The connections that the node must close in this step, in place of an answer.
+    std::set<ConnectionId> take_hung_up() { return std::exchange(hung_up_, {}); }
     void forget(ConnectionId connection);
-    void forget_all() { parked_.clear(); }
+    void forget_all() {
+        parked_.clear();
+        of_librdkafka_.clear();
+        hung_up_.clear();
+    }
 
 private:
     /// Waits for a proof of leadership, and for earlier commits of its connection.
@@ -73,6 +83,8 @@ private:
     const Leaders& leaders_;
     GroupLog& log_;
     std::vector<OffsetFetch> parked_;
+    std::set<ConnectionId> of_librdkafka_;
+    std::set<ConnectionId> hung_up_;
 };
 
 }  // namespace broker

@@ -108,9 +108,11 @@ bool NodeParts::answer_api_versions(ClientRequest request) {
         connections.respond(request, protocol::unsupported_api_versions());
         return true;
     }
-    if (!protocol::decode_api_versions_request(request.body, version)) {
+    auto const client = protocol::decode_api_versions_request(request.body, version);
+    if (!client) {
         return false;
     }
+    groups.on_api_versions(request.connection, *client);
     connections.respond(request, protocol::offered_api_versions());
     return true;
 }
@@ -172,6 +174,13 @@ void NodeParts::forget_requests(ConnectionId connection) {
     lookups.forget(connection);
     group_log.forget(connection);
     groups.forget(connection);
+}
+
+void NodeParts::close_hung_up() {
+    for (ConnectionId const connection : groups.take_hung_up()) {
+        admission.release(connections.close(connection));
+        forget_requests(connection);
+    }
 }
 
 void NodeParts::close_connections() {

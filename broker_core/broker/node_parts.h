@@ -34,6 +34,8 @@ struct NodeParts {
             }
         }
     }
+    /// Closes the connections on which GroupRequests hangs up.
+    void close_hung_up();
     void close_connections();
 
     NodeEnv env;

@@ -1,4 +1,5 @@
 // Tests of brokers that serve consumer groups: who does, and what becomes of committed offsets.
+#include "broker_core/protocol/api_versions.h"
 #include "broker_core/protocol/describe_configs.h"
 #include "tests/broker_core/broker/group_bench.h"
 
@@ -31,6 +32,23 @@ TEST_CASE("groups: a transactional producer gets an error that ends its attempts
                   2, protocol::decode_find_coordinator_response);
     CHECK(found.error == KafkaError::transactional_id_authorization_failed);
     CHECK(found.error_message.value_or("").find("no transactions") != std::string_view::npos);
+}
+
+TEST_CASE("groups: another broker hangs up on librdkafka's OffsetFetch", "[broker]") {
+    GroupBench bench;
+    bench.serve_groups(2);
+    auto const [name, hangs_up] = GENERATE(table<std::string, bool>(
+        {{"librdkafka", true}, {"confluent-kafka-go", true}, {"apache-kafka-java", false}}));
+    for (std::uint32_t const number : {1U, 2U}) {
+        bench.request(number, 1, protocol::ApiVersionsRequest{name, "2"}, 3);
+        bench.take(number);
+    }
+    CHECK(bench.committed(2).error == KafkaError::none);
+
+    bench.request(1, 1, GroupBench::to_fetch("g"), 5);
+
+    CHECK(bench.take(1).frame.empty() == hangs_up);
+    CHECK(bench.node(1).metrics().requests_unanswered == 0);
 }
 
 TEST_CASE("groups: without the topic for their offsets, clients learn why", "[broker]") {
