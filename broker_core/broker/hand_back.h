@@ -10,6 +10,9 @@
 // now and then. If it comes back sooner than the preferred replica had to wait for it, or as soon
 // as that replica can notice a stalled disk, or if a transfer fails, the next wait is twice as
 // long, up to longest_wait(). So a healthy leader serves the partition most of the time.
+//
+// The partition of `__consumer_offsets` is never handed back. One broker coordinates all groups
+// whichever it is, so a move would balance nothing, and interrupt every group.
 #pragma once
 
 #include "broker_core/base/time.h"

@@ -1,6 +1,8 @@
 // How long the preferred replica could have led.
 #include "sim/oracle/invariants/leader_returns.h"
 
+#include "broker_core/groups/offset_table.h"
+
 #include <fmt/core.h>
 
 #include <algorithm>
@@ -25,6 +27,9 @@ Duration LeaderReturns::limit_after(std::uint64_t transfers) const {
 bool LeaderReturns::should_return(const broker::Replica& replica) const {
     if (!replica.leads() || replica.raft().leadership().transferring()) {
         return false;
+    }
+    if (topics_.topic_of(replica.partition()).name == broker::groups::offsets_topic) {
+        return false;  // the coordinator of the groups stays where it is
     }
     const std::vector<broker::Member>& voters = replica.raft().configuration().voters;
     broker::BrokerId const preferred =

@@ -51,6 +51,17 @@ TEST_CASE("groups: another broker hangs up on librdkafka's OffsetFetch", "[broke
     CHECK(bench.node(1).metrics().requests_unanswered == 0);
 }
 
+TEST_CASE("groups: their coordinator stays while other leaderships are handed back", "[broker]") {
+    GroupBench bench;
+    bench.serve_groups(2);  // "orders" prefers broker 1, and the offsets broker 3
+    REQUIRE(bench.replica(2).leads());
+    for (int second = 0; second < 35; ++second) {
+        bench.pass(1_s);
+    }
+    CHECK(bench.replica(1).leads());
+    CHECK(bench.node(2).coordinator() != nullptr);
+}
+
 TEST_CASE("groups: without the topic for their offsets, clients learn why", "[broker]") {
     ClusterBench bench{1};
     bench.elect(1);
