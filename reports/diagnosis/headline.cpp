@@ -14,7 +14,7 @@ struct Words {
     std::string_view many;
 };
 
-// In the order of Code.
+// In the order of anomaly_codes.
 constexpr std::array<Words, anomaly_count> words = {{
     {"acknowledged message lost", "acknowledged messages lost"},
     {"message doubled", "messages doubled"},
@@ -39,6 +39,12 @@ constexpr std::array<Words, anomaly_count> words = {{
     {"committed record truncated", "committed records truncated"},
     {"batch read in part", "batches read in part"},
     {"message acknowledged by a deleted topic", "messages acknowledged by a deleted topic"},
+    {"range of records skipped by a group", "ranges of records skipped by groups"},
+    {"acknowledged commit lost", "acknowledged commits lost"},
+    {"offset of a deleted group returned", "offsets of deleted groups returned"},
+    {"offset returned that no client committed", "offsets returned that no client committed"},
+    {"partition with two owners", "partitions with two owners"},
+    {"commit of a former generation accepted", "commits of former generations accepted"},
 }};
 
 /// Describes damage that the run's settings and faults allow, such as duplicates without
@@ -59,7 +65,7 @@ std::string damage_text(const Judgement& judgement, std::size_t kinds_max) {
     std::string text;
     std::size_t kinds = 0;
     for (std::size_t i = 0; i < anomaly_count && kinds < kinds_max; ++i) {
-        std::size_t const count = judgement.count(static_cast<Code>(i));
+        std::size_t const count = judgement.count(anomaly_codes[i]);
         if (count > 0) {
             text += fmt::format("{}{} {}", text.empty() ? "" : ", ", count,
                                 count == 1 ? words[i].one : words[i].many);

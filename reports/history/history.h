@@ -7,7 +7,7 @@
 //
 // As in Jepsen's Kafka test, an op is one event, a mop (micro-operation) is one message of a send
 // or one response of a poll, and a key is a partition. A drain is the final read of a key. J1 to
-// J15 are defined in reports/judge/judge.h.
+// J19 are defined in reports/judge/judge.h.
 #pragma once
 
 #include "reports/history/names.h"
@@ -81,6 +81,7 @@ struct Unknown {
     Choice retries = Choice::unset;     // the number of attempts of a send that lacks `attempts`
     Choice rebalances = Choice::unset;  // when a consumer was rewound to its committed offset
     Choice control = Choice::unset;     // which offsets hold nothing that a client can read
+    Choice commits = Choice::unset;     // the commits of members that have no op
 
     friend bool operator==(const Unknown&, const Unknown&) = default;
 };

@@ -51,6 +51,12 @@ void HistoryReader::read_group_op(const Json& json, std::string_view f) {
     } else if (op.kind == OpKind::commit || op.kind == OpKind::committed ||
                op.kind == OpKind::reset) {
         offsets = key_offsets(json, op.kind);
+        if (op.kind == OpKind::commit && type_ == OpType::invoke && !offsets.empty()) {
+            committers_.insert(process_);
+        } else if (op.kind == OpKind::commit && type_ == OpType::ok &&
+                   !committers_.contains(process_)) {
+            (void)required(json, "offsets");
+        }
         op.to_latest = op.kind == OpKind::reset && parse_to_latest(required(json, "to"));
     }
     op.keys = keys;

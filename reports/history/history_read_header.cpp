@@ -201,15 +201,16 @@ void HistoryReader::read_unknown(const Json& json) {
     if (found == nullptr) {
         return;
     }
-    unknown = {Choice::no, Choice::no, Choice::no};
+    unknown = {Choice::no, Choice::no, Choice::no, Choice::no};
     for (const Json& item : list(*found, "unknown")) {
         std::string_view const word = text(item, "unknown");
-        if (word != "retries" && word != "rebalances" && word != "control") {
-            refuse("'unknown' lists \"retries\", \"rebalances\" or \"control\"");
+        if (word != "retries" && word != "rebalances" && word != "control" && word != "commits") {
+            refuse("'unknown' lists \"retries\", \"rebalances\", \"control\" or \"commits\"");
         }
         (word == "retries"      ? unknown.retries
          : word == "rebalances" ? unknown.rebalances
-                                : unknown.control) = Choice::yes;
+         : word == "control"    ? unknown.control
+                                : unknown.commits) = Choice::yes;
     }
 }
 

@@ -14,6 +14,7 @@
 #include <array>
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <string_view>
@@ -131,7 +132,8 @@ private:
     std::string cut_;
     History history_;
     std::vector<std::uint32_t> lines_of_ops_;
-    std::vector<bool> drained_;  // by key
+    std::vector<bool> drained_;       // by key
+    std::set<ProcessId> committers_;  // processes that have invoked a commit with offsets
     std::uint32_t line_ = 0;
     std::int64_t ops_promised_ = absent;
     bool has_header_ = false;

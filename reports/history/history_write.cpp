@@ -114,13 +114,14 @@ private:
     /// Writes the `unknown` list if the source header had one. Without the list, `contiguous`
     /// implies that control entries are known.
     void unknown(const Unknown& unknown) {
-        if (unknown.retries == Choice::unset && unknown.control != Choice::yes) {
+        if (unknown.retries == Choice::unset && unknown.control != Choice::yes &&
+            unknown.commits != Choice::yes) {
             return;
         }
         std::vector<std::string_view> words;
         for (const auto& [word, choice] :
              {std::pair{"retries", unknown.retries}, std::pair{"rebalances", unknown.rebalances},
-              std::pair{"control", unknown.control}}) {
+              std::pair{"control", unknown.control}, std::pair{"commits", unknown.commits}}) {
             if (choice == Choice::yes) {
                 words.emplace_back(word);
             }

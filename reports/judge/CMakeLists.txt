@@ -1,5 +1,8 @@
 brokersim_library(brokersim_judge brokersim::judge
     SOURCES check.cpp check_counts.cpp check_text.cpp doubt.cpp final_reads.cpp finding.cpp
+            group_account.cpp group_offsets.cpp group_report.cpp group_roster.cpp
+            judge_generations.cpp judge_groups.cpp offset_register.cpp readable_logs.cpp
+            record_fates.cpp
             judge.cpp judge_accounting.cpp judge_brackets.cpp judge_compaction.cpp
             judge_counted.cpp judge_messages.cpp judge_nodes.cpp
             judge_notes.cpp judge_offsets.cpp judge_order.cpp judge_producers.cpp judge_replicas.cpp

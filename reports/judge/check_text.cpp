@@ -3,6 +3,7 @@
 #include "files/alike.h"
 #include "files/installation.h"
 #include "reports/judge/check.h"
+#include "reports/judge/group_report.h"
 
 #include <fmt/format.h>
 
@@ -14,7 +15,8 @@ namespace brokersim::reports {
 
 namespace {
 
-/// The sentence for each code; {name} is replaced by the field of that name.
+/// The sentence for each code; {name} is replaced by the field of that name, or as
+/// placeholder_text() says.
 constexpr std::array<std::string_view, code_count> sentences{
     "message {key} {value} was acknowledged (offset {offset}) and is not in the log",
     "message {key} {value} is at offsets {offsets}, more often than its attempts explain",
@@ -53,6 +55,31 @@ constexpr std::array<std::string_view, code_count> sentences{
     "{key}: consumer {process} was at offset {from} and then received {to}, as after a rebalance",
     "{key}: offsets {first} to {last} have no record",
     "message {value} was received {times} times: stored more than once, or delivered again",
+    "{key}: group {group} skipped {range}, which no commit or reset explains ({process}, op {op})",
+    "{key}: {process} of group {group} got {position} (op {op}), although the commit of "
+    "{committed} had been acknowledged (op {acknowledged})",
+    "{key}: {process} of group {group} got {position} (op {op}), although the deletion of the "
+    "group had been acknowledged (op {acknowledged})",
+    "{key}: {process} of group {group} got {position} (op {op}), which no client had committed",
+    "{key}: generation {generation} of group {group} has two owners, {other} (op {other_op}) and "
+    "{process} (op {op})",
+    "{key}: {process} committed {offset} in generation {generation} of group {group} (op {op}), "
+    "although generation {newer} had replaced it (op {newer_op})",
+    "{key}: group {group} never handled {range}: a commit came before the handling ({process}, "
+    "op {op})",
+    "{key}: group {group} never handled {range}: {process} began at the latest offset (op {op})",
+    "{key}: group {group} never handled {range}: administrator {process} set a higher offset "
+    "(op {op})",
+    "{key}: group {group} never handled {range}: {process} sought a higher offset (op {op})",
+    "{key}: retention, compaction or a deletion removed {range} before group {group} got there",
+    "{key}: group {group} has yet to handle {range}",
+    "{key}: group {group} repeated {range}: {process} did the work (op {op}), but crashed or lost "
+    "the partition before a commit",
+    "{key}: group {group} repeated {range}: {process} worked on after it had lost the partition "
+    "(op {op})",
+    "{key}: group {group} repeated {range}: {process} began again at the earliest offset (op {op})",
+    "{key}: group {group} repeated {range}: {process} moved the offset back (op {op})",
+    "{key}: no subscriber received {range}, although they read on both sides",
 };
 
 std::string datum_text(const Datum& datum) {
@@ -82,6 +109,25 @@ std::string field_text(const Field& field) {
         text += fmt::format(", and {} more", field.values.size() - listed_max);
     }
     return text.empty() ? "none" : text;
+}
+
+std::string placeholder_text(const Finding& finding, std::string_view name) {
+    auto const number = [&](std::string_view of) {
+        return finding.field(of)->values.front().number;
+    };
+    if (name == "range") {
+        return number("first") == number("last")
+                   ? fmt::format("offset {}", number("first"))
+                   : fmt::format("offsets {} to {}", number("first"), number("last"));
+    }
+    if (name == "position") {
+        return number("offset") < 0 ? "no offset" : fmt::format("offset {}", number("offset"));
+    }
+    const Field* const field = finding.field(name);
+    if (field != nullptr && name == "group" && field->values.front().kind == Datum::Kind::null) {
+        return "(unnamed)";
+    }
+    return field == nullptr ? "?" : field_text(*field);
 }
 
 constexpr std::size_t examples_max = 10;
@@ -153,8 +199,7 @@ std::string in_words(const Finding& finding) {
             break;
         }
         auto const close = rest.find('}', open);
-        const Field* field = finding.field(rest.substr(open + 1, close - open - 1));
-        text += field == nullptr ? "?" : field_text(*field);
+        text += placeholder_text(finding, rest.substr(open + 1, close - open - 1));
         rest.remove_prefix(close + 1);
     }
     return text;
@@ -193,7 +238,7 @@ std::string report_text(const Judgement& judgement, const Trust& trust) {
     for (Code const code : all_codes) {
         append_findings(out, judgement, code, trust);
     }
-    out += trust_text(judgement, trust);
+    out += groups_text(judgement.groups) + trust_text(judgement, trust);
     const Sums& s = judgement.sums;
     broker::append_text(out,
                         "sums        {} ops; sends {} = acked {} + handed {} + failed {} + "

@@ -33,7 +33,11 @@ constexpr std::array explained{
         "offset; \"assign\" with \"seek\" would say so"},
     Advice{Code::gap_allowed,
            "control     not recorded: offsets without record may hold control entries (of "
-           "transactions, of new leaders); \"control\" of a drain would list them"}};
+           "transactions, of new leaders); \"control\" of a drain would list them"},
+    Advice{
+        Code::subscriber_gap,
+        "groups      not recorded: if the subscribers are members of one group, it skipped these "
+        "records; \"group\" in each \"subscribe\" would decide it"}};
 
 /// Advice for anomalies that a missing header setting or a common recorder mistake would explain.
 constexpr std::array anomaly_advice{
@@ -58,7 +62,20 @@ constexpr std::array anomaly_advice{
         "if the client reports one base offset for a batch, add the place of each message to it"},
     Advice{Code::read_above_hw, "\"hw\" is exclusive: the offset after the last record"},
     Advice{Code::hw_regression,
-           "if the client prefetches records or caches watermarks, leave \"hw\" out of its polls"}};
+           "if the client prefetches records or caches watermarks, leave \"hw\" out of its polls"},
+    Advice{Code::group_skip,
+           "if auto.offset.reset or a seek moved the member, record it as \"reset\", or as "
+           "\"assign\" with \"seek\""},
+    Advice{Code::commit_lost,
+           "if the member sought that offset, record \"assign\" with \"seek\"; if it is of another "
+           "group, name that in its \"subscribe\""},
+    Advice{Code::phantom_offset,
+           "if the client also commits on its own, say \"unknown\":[\"commits\"] in \"config\" of "
+           "the header"},
+    Advice{Code::two_owners,
+           "if both are instances of one static member, give them the same \"member\""},
+    Advice{Code::zombie_commit,
+           "if the commit was sent before the rebalance, record its \"invoke\""}};
 
 /// Whether the header or the ops already rule out the cause that the advice for `code` suggests.
 bool is_ruled_out(const History& history, Code code) {

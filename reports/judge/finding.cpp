@@ -2,6 +2,7 @@
 #include "reports/judge/finding.h"
 
 #include "broker_core/base/append_text.h"
+#include "reports/judge/group_report.h"
 #include "reports/judge/packed_findings.h"
 
 #include <fmt/format.h>
@@ -45,7 +46,24 @@ constexpr std::array<std::string_view, code_count> code_names{"LOST_ACKED",
                                                               "REMOVED",
                                                               "REWIND_ALLOWED",
                                                               "GAP_ALLOWED",
-                                                              "RECEIVED_AGAIN"};
+                                                              "RECEIVED_AGAIN",
+                                                              "GROUP_SKIP",
+                                                              "COMMIT_LOST",
+                                                              "DELETION_LOST",
+                                                              "PHANTOM_OFFSET",
+                                                              "TWO_OWNERS",
+                                                              "ZOMBIE_COMMIT",
+                                                              "COMMITTED_UNHANDLED",
+                                                              "SKIPPED_BY_RESET",
+                                                              "SKIPPED_BY_ADMIN",
+                                                              "SKIPPED_BY_SEEK",
+                                                              "EXPIRED_UNHANDLED",
+                                                              "NOT_REACHED",
+                                                              "REPEATED_UNCOMMITTED",
+                                                              "REPEATED_BY_ZOMBIE",
+                                                              "REPEATED_BY_RESET",
+                                                              "REPEATED_BY_REWIND",
+                                                              "SUBSCRIBER_GAP"};
 
 void append_datum(std::string& out, const Datum& datum) {
     switch (datum.kind) {
@@ -199,7 +217,11 @@ void write_json(std::ostream& out, const Judgement& judgement) {
         broker::append_text(sums, R"({}"{}":{})", sums.empty() ? "" : ",", sum.name,
                             judgement.sums.*sum.member);
     }
-    out << R"(,"accounting":{)" << sums << "}}";
+    out << R"(,"accounting":{)" << sums << '}';
+    if (!judgement.groups.empty()) {
+        out << R"(,"groups":)" << groups_json(judgement.groups);
+    }
+    out << '}';
 }
 
 std::string to_json(const Judgement& judgement) {

@@ -16,7 +16,7 @@
 
 namespace brokersim::reports {
 
-/// Anomalies in the order of their rules (1 to 23), then notes; judge.h defines both.
+/// Anomalies and notes; judge.h defines both. The values are stable, so new codes go to the end.
 enum class Code : std::uint8_t {
     lost_acked,
     duplicate,
@@ -51,17 +51,40 @@ enum class Code : std::uint8_t {
     rewind_allowed,
     gap_allowed,
     received_again,
+    // anomalies of consumer groups
+    group_skip,
+    commit_lost,
+    deletion_lost,
+    phantom_offset,
+    two_owners,
+    zombie_commit,
+    // notes about consumer groups
+    committed_unhandled,
+    skipped_by_reset,
+    skipped_by_admin,
+    skipped_by_seek,
+    expired_unhandled,
+    not_reached,
+    repeated_uncommitted,
+    repeated_by_zombie,
+    repeated_by_reset,
+    repeated_by_rewind,
+    subscriber_gap,
 };
-inline constexpr std::size_t code_count = 32;
-inline constexpr std::size_t anomaly_count = 23;
+inline constexpr std::size_t code_count = 49;
+inline constexpr std::size_t anomaly_count = 29;
 
 constexpr bool is_anomaly(Code code) {
-    return static_cast<std::size_t>(code) < anomaly_count;
+    return code <= Code::acked_after_deletion ||
+           (code >= Code::group_skip && code <= Code::zombie_commit);
 }
+/// The anomalies in the order of their rules, then the notes.
 inline constexpr std::array<Code, code_count> all_codes = [] {
     std::array<Code, code_count> codes{};
+    std::size_t anomaly = 0;
+    std::size_t note = anomaly_count;
     for (std::size_t i = 0; i < code_count; ++i) {
-        codes[i] = static_cast<Code>(i);
+        codes.at(is_anomaly(static_cast<Code>(i)) ? anomaly++ : note++) = static_cast<Code>(i);
     }
     return codes;
 }();
@@ -146,6 +169,34 @@ struct NamedSum {
 };
 extern const std::array<NamedSum, 25> sum_names;
 
+/// Messages by the party that is to blame.
+struct Blamed {
+    std::int64_t broker = 0;
+    std::int64_t application = 0;  // members and administrators
+    std::int64_t excused = 0;      // retention, legal losses and legal copies
+
+    [[nodiscard]] std::int64_t total() const { return broker + application + excused; }
+    friend bool operator==(const Blamed&, const Blamed&) = default;
+};
+
+/// How often a consumer group handled the acknowledged messages of the keys that it reads:
+/// acked = once + again + never + not_reached.
+struct GroupAccount {
+    std::string name;  // empty: the history names no group
+    std::int64_t members = 0;
+    std::int64_t commits = 0;  // acknowledged ones
+    std::int64_t acked = 0;
+    std::int64_t once = 0;
+    Blamed again;
+    Blamed never;
+    std::int64_t not_reached = 0;  // the group would still get them
+    bool states_commits = false;   // false: members may have committed without an op
+    bool states_handling = false;  // false: a poll counts as handling
+    std::vector<Datum> assumed;    // the processes that never name the group
+
+    friend bool operator==(const GroupAccount&, const GroupAccount&) = default;
+};
+
 enum class Verdict : std::uint8_t { pass, fail, inconclusive };
 std::string_view verdict_name(Verdict verdict);
 /// Whether more than 1% of the runs proved nothing (with fewer than 100 runs: any run). Random
@@ -164,10 +215,11 @@ struct Judgement {
     Sums sums;
     /// By anomaly code: how many messages, records, offsets, watermarks or dumps its rule checked.
     /// 0 means that the history had nothing to check, which proves nothing.
-    std::array<std::uint64_t, anomaly_count> looked_at{};
+    std::array<std::uint64_t, code_count> looked_at{};
     /// Set by judge_packed(): holds all findings, while `anomalies` and `notes` list only the first
     /// of each code. If it is nullptr, those lists are complete.
     std::shared_ptr<const PackedFindings> packed{};
+    std::vector<GroupAccount> groups{};  // ordered by name
 
     /// The number of findings with that code; probes such as `judge.lost_excused` use it.
     [[nodiscard]] std::size_t count(Code code) const;

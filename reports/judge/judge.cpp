@@ -15,12 +15,13 @@ constexpr std::array rules{lost_acked,       duplicate,           aborted_read,
                            corrupt_record,   inconsistent_offset, ack_offset_mismatch,
                            realtime_reorder, producer_reorder,    poll_nonmonotonic_and_skip,
                            offset_gap,       read_then_lost,      read_above_hw,
-                           broker_rules,     torn_batch,          acked_after_deletion};
-// Rules 12 and 13 share one function, and so do rules 17 to 21.
-static_assert(rules.size() == anomaly_count - 5);
+                           broker_rules,     torn_batch,          acked_after_deletion,
+                           generation_rules};
+// Rules 12 and 13, 17 to 21, and 28 and 29 share a function, and follow_groups() has 24 to 27.
+static_assert(rules.size() == anomaly_count - 10);
 
 constexpr std::array notes{duplicate_allowed, recovered,      lost_excused, unseen,
-                           removed,           rewind_allowed, gap_allowed};
+                           removed,           rewind_allowed, gap_allowed,  subscriber_gap};
 
 /// Sorts the findings and sets the verdict. The judgement is packed.
 Judgement conclude(Findings findings, const Sums& sums) {
@@ -31,7 +32,7 @@ Judgement conclude(Findings findings, const Sums& sums) {
     judgement.verdict = findings.has_anomaly() ? Verdict::fail
                         : conclusive           ? Verdict::pass
                                                : Verdict::inconclusive;
-    std::copy_n(findings.looked_at.begin(), anomaly_count, judgement.looked_at.begin());
+    judgement.looked_at = findings.looked_at;
     found.sort();
     for (Code const code : all_codes) {
         if (found.count(code) > 0) {
@@ -87,9 +88,13 @@ Field Findings::sorted_values(std::string_view name, const std::vector<ValueId>&
     return field;
 }
 
-Field Findings::process(ProcessId process) const {
-    return names_.process_is_number(process) ? number("process", names_.process_number(process))
-                                             : text("process", names_.process_text(process));
+Field Findings::process(ProcessId process, std::string_view name) const {
+    return names_.process_is_number(process) ? number(name, names_.process_number(process))
+                                             : text(name, names_.process_text(process));
+}
+
+Field Findings::group(TextId group) const {
+    return group == none ? number("group", absent) : text("group", names_.free_text(group));
 }
 
 bool Findings::has_anomaly() const {
@@ -106,6 +111,7 @@ tl::expected<Judgement, JudgeError> judge_packed(const History& history) {
     for (auto const rule : rules) {
         rule(tables, findings);
     }
+    std::vector<GroupAccount> groups = follow_groups(tables, findings);
     for (auto const note : notes) {
         note(tables, findings);
     }
@@ -118,6 +124,7 @@ tl::expected<Judgement, JudgeError> judge_packed(const History& history) {
             JudgeError{JudgeError::Kind::broken_accounting, none, std::move(*imbalance)}};
     }
     Judgement judgement = conclude(std::move(findings), sums);
+    judgement.groups = std::move(groups);
     if (judgement.verdict == Verdict::pass && final_read_gap(history).has_failed) {
         judgement.verdict = Verdict::inconclusive;
     }

@@ -50,6 +50,25 @@
 //       as removed.
 //   J15 counted: a message that shares its payload with others, so that its records can only be
 //       guessed. The judge checks only the number of copies: rules 6, 10, 11 and 22 skip it.
+//   J16 A process belongs to the group that it named last, or else first. One that subscribes or
+//       has ops of groups, and never names one, belongs to the history's only group. A process
+//       that only commits, fetches offsets or deletes is an administrator. A call without an
+//       invocation began at its own line.
+//   J17 A commit or a deletion of the group writes the offset of a key, unless it failed. A write
+//       is replaced once another one has been invoked after its ack, and acknowledged; one of
+//       unknown outcome is never replaced. A `committed` op reads the offset, and so does a member
+//       that begins: between its assign (or its poll's invocation) and its first records or reset.
+//       A read may show any write that had begun by its end and was not replaced when it began.
+//       The first read may show an offset from before the history. Reads prove nothing without
+//       `realtime`, for a deleted topic, after a budget_exceeded that covers __consumer_offsets,
+//       or if members may have committed without an op.
+//   J18 A group passes a record when it commits, begins or resets beyond it. A record that is
+//       never handled takes the cause of the first pass after its last receipt. Without `handle`
+//       ops a poll handles its records. due: a record that neither retention, compaction, a
+//       deletion nor a legal loss can have removed.
+//   J19 Generations may begin again after a deletion of the group, after a legal loss of its
+//       offsets, and if it may have been empty without offsets. Processes with the same `member`
+//       are one member.
 // Deleting a topic removes its records: they are not lost, and no client has to read them. A topic
 // that is created again is another key, where a record of the old topic is in the wrong partition.
 //
@@ -86,16 +105,29 @@
 //  22 TORN_BATCH           a record batch is incomplete, or its records are not contiguous.
 //  23 ACKED_AFTER_DELETION a message that was sent after its topic was deleted was acknowledged
 //                          (acks=all).
+//  24 GROUP_SKIP           no member of a group received a due record that the group passed, and no
+//                          commit, reset or seek explains the pass.
+//  25 COMMIT_LOST          a read (J17) shows a replaced commit, or is behind the acknowledged one.
+//  26 DELETION_LOST        a read shows an offset although the group's deletion was acknowledged.
+//  27 PHANTOM_OFFSET       a read shows an offset that no client committed.
+//  28 TWO_OWNERS           two members were assigned one key in one generation.
+//  29 ZOMBIE_COMMIT        a commit was invoked after a later generation had been assigned, and was
+//                          acknowledged.
 // Notes, which never fail a run: DUPLICATE_ALLOWED (extra copies that retries explain), RECOVERED
 // (an INDETERMINATE message was stored), LOST_EXCUSED (a legal loss), UNSEEN (acknowledged, but no
 // client read that far: INCONCLUSIVE), VACUOUS (nothing acknowledged, nothing read: INCONCLUSIVE).
 // Notes for findings that unrecorded events may explain: REMOVED (J14), REWIND_ALLOWED (J13),
 // GAP_ALLOWED (offsets that may hold control entries), RECEIVED_AGAIN (only when comparing lists of
 // sent and received messages: reports/import/verdict.h).
+// Notes for records that a group never handled (J18): COMMITTED_UNHANDLED, SKIPPED_BY_RESET,
+// SKIPPED_BY_ADMIN, SKIPPED_BY_SEEK, EXPIRED_UNHANDLED, NOT_REACHED; for those that it handled
+// again: REPEATED_UNCOMMITTED, REPEATED_BY_ZOMBIE, REPEATED_BY_RESET, REPEATED_BY_REWIND.
+// SUBSCRIBER_GAP: subscribers without a group left due records between them.
 // A history without anomalies is also INCONCLUSIVE if a final read failed (final_reads.h).
 //
-// The function of each rule documents its exact condition. The judge is linear in ops and records.
-// It builds Tables (judge_tables.h), then applies every rule to them.
+// The function of each rule documents its exact condition. The judge is linear in ops and records,
+// apart from the sorting and searching of groups. It builds Tables (judge_tables.h), then applies
+// every rule to them.
 #pragma once
 
 #include "reports/history/history.h"

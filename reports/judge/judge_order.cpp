@@ -277,6 +277,11 @@ private:
         }
         ProcessId const process = tables_.history.ops()[poll.op].process;
         bool const may_have_moved = since != poll.op && memberships_.may_move(process, since);
+        // The commits of its group tell whether a member may begin there: see rule 24.
+        if (may_have_moved && tables_.roster.has_commits() &&
+            tables_.roster.roles()[process].group != none) {
+            return;
+        }
         std::vector<std::int64_t> skipped;
         for (std::uint32_t slot = first; slot < last; ++slot) {
             if (is_due(slot, may_have_moved ? Rebalance::possible : Rebalance::impossible)) {

@@ -40,7 +40,9 @@ public:
     /// A list field with the values in ascending order, null first.
     [[nodiscard]] Field sorted_values(std::string_view name,
                                       const std::vector<ValueId>& values) const;
-    [[nodiscard]] Field process(ProcessId process) const;
+    [[nodiscard]] Field process(ProcessId process, std::string_view name = "process") const;
+    /// Null for the group of a history that names none.
+    [[nodiscard]] Field group(TextId group) const;
     /// A number field, which is null if the number is `absent`.
     [[nodiscard]] static Field number(std::string_view name, std::int64_t number);
     [[nodiscard]] static Field numbers(std::string_view name,
@@ -83,6 +85,13 @@ void broker_rules(const Tables& tables, Findings& findings);
 /// Rule 20. positions: the replica ops of the keys without a budget_exceeded.
 void replica_divergence(const History& history, std::span<const std::uint32_t> positions,
                         Findings& findings);
+
+// judge_groups.cpp, judge_generations.cpp: consumer groups.
+/// Rules 24 to 27 and the notes about applications share one walk over the calls of each group.
+[[nodiscard]] std::vector<GroupAccount> follow_groups(const Tables& tables, Findings& findings);
+void subscriber_gap(const Tables& tables, Findings& findings);
+/// Rules 28 and 29 share one walk over the generations of each group.
+void generation_rules(const Tables& tables, Findings& findings);
 
 // judge_notes.cpp
 void duplicate_allowed(const Tables& tables, Findings& findings);

@@ -27,6 +27,9 @@ std::optional<Malformed> Tables::build() {
     if (auto flaw = scan_ops()) {
         return flaw;
     }
+    if (auto flaw = has_group_ops_ ? roster.build(history) : std::nullopt) {
+        return flaw;
+    }
     lay_out_slots();
     see_drains();
     see_polls();
@@ -81,6 +84,17 @@ void Tables::scan_poll(const History::Op& op) {
     }
 }
 
+void Tables::scan_group_op(const History::Op& op, std::uint32_t position) {
+    has_group_ops_ |= op.kind != OpKind::assign || op.details != none;
+    bool const lists_keys = op.kind == OpKind::assign || op.kind == OpKind::subscribe;
+    if (lists_keys || op.kind == OpKind::reset || op.kind == OpKind::leave) {
+        assigns.push_back(position);
+    }
+    if (lists_keys) {
+        std::ranges::for_each(history.listed(op), [&](KeyId key) { name_key(key); });
+    }
+}
+
 [[gnu::flatten]] std::optional<Malformed> Tables::scan_ops() {
     std::vector<std::uint32_t> open_polls(history.names.process_count(), none);
     std::span const ops{history.ops()};
@@ -127,14 +141,14 @@ void Tables::scan_poll(const History::Op& op) {
             }
             case OpKind::assign:
             case OpKind::subscribe:
-                assigns.push_back(position);
-                for (KeyId const key : history.listed(op)) {
-                    keys[key].named = true;
-                }
-                break;
-            case OpKind::reset:
+            case OpKind::join:
             case OpKind::leave:
-                assigns.push_back(position);
+            case OpKind::handle:
+            case OpKind::commit:
+            case OpKind::committed:
+            case OpKind::reset:
+            case OpKind::delete_group:
+                scan_group_op(op, position);
                 break;
             case OpKind::leader:
                 name_key(op.key);
@@ -176,11 +190,6 @@ void Tables::scan_poll(const History::Op& op) {
             case OpKind::restart:
             case OpKind::partition:
             case OpKind::heal:
-            case OpKind::join:
-            case OpKind::handle:
-            case OpKind::commit:
-            case OpKind::committed:
-            case OpKind::delete_group:
                 break;
         }
     }

@@ -3,10 +3,11 @@
 // Every offset that an op names gets a slot. A slot holds its first sighting in place and links
 // further ones, so that a healthy history costs 16 bytes per offset and one step per record. A
 // sighting is a distinct (offset, value) of one key, with flags for the kind of op that reported
-// it. The terms (J1 to J15) are defined in judge.h.
+// it. The terms (J1 to J19) are defined in judge.h.
 #pragma once
 
 #include "reports/history/pairing.h"
+#include "reports/judge/group_roster.h"
 
 #include <algorithm>
 #include <functional>
@@ -108,6 +109,7 @@ public:
 
     const History& history;
     Pairing pairing;
+    Roster roster;  // empty unless an op subscribes or concerns a group
     std::vector<KeyTable> keys;
     /// The first Sighting of each offset, indexed by slot, followed by all further ones.
     std::vector<Sighting> sightings;
@@ -233,6 +235,7 @@ public:
 private:
     std::optional<Malformed> scan_ops();
     void scan_poll(const History::Op& op);
+    void scan_group_op(const History::Op& op, std::uint32_t position);
     void name_key(KeyId key);
     void extend(KeyId key, std::int64_t offset);
     void extend_all(KeyId key, std::span<const std::int64_t> offsets);
@@ -279,6 +282,7 @@ private:
     std::vector<std::int64_t> sparse_;
     std::vector<std::uint32_t> further_slots_;  // slot of sightings beyond the first ones
     std::uint32_t slot_total_ = 0;
+    bool has_group_ops_ = false;
     // Only for histories in which something is unknown (judge_unknown.cpp):
     std::vector<std::uint32_t> last_sent_;  // by slot: latest invocation among the records below it
     /// by key: open ranges of offsets that consumers read past

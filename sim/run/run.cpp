@@ -76,9 +76,9 @@ reports::CheckCounts RunResult::check_counts() const {
     for (std::size_t i = 0; checks.sum() > 0 && i < rule_names.size(); ++i) {
         counts.push_back({std::string{rule_names[i]}, checks.of(static_cast<Rule>(i))});
     }
-    for (std::size_t i = 0; judged && i < reports::anomaly_count; ++i) {
-        std::string_view const code = reports::code_name(static_cast<Code>(i));
-        counts.push_back({std::string{code}, judgement.looked_at[i]});
+    for (Code const code : judged ? reports::anomaly_codes : std::span<const Code>{}) {
+        counts.push_back({std::string{reports::code_name(code)},
+                          judgement.looked_at[static_cast<std::size_t>(code)]});
     }
     for (const Stage& stage : stages) {
         counts.push_back({std::string{stage.id}, probe(stage.probe)});

@@ -55,6 +55,15 @@ std::vector<std::string_view> ids_of(Code code) {
             return {"R6"};
         case Code::committed_truncated:
             return {"R13"};
+        case Code::group_skip:
+        case Code::commit_lost:
+        case Code::deletion_lost:
+        case Code::phantom_offset:
+            return {"G3"};
+        case Code::two_owners:
+            return {"G1"};
+        case Code::zombie_commit:
+            return {"G2"};
         case Code::duplicate_allowed:
         case Code::recovered:
         case Code::lost_excused:
@@ -64,6 +73,17 @@ std::vector<std::string_view> ids_of(Code code) {
         case Code::rewind_allowed:
         case Code::gap_allowed:
         case Code::received_again:
+        case Code::committed_unhandled:
+        case Code::skipped_by_reset:
+        case Code::skipped_by_admin:
+        case Code::skipped_by_seek:
+        case Code::expired_unhandled:
+        case Code::not_reached:
+        case Code::repeated_uncommitted:
+        case Code::repeated_by_zombie:
+        case Code::repeated_by_reset:
+        case Code::repeated_by_rewind:
+        case Code::subscriber_gap:
             return {};
     }
     return {};
@@ -223,8 +243,7 @@ void collect_probes(const Scenario& scenario, bool commit_before_own_sync, RunRe
             add_once(result.violated, "I-02");
         }
     }
-    for (Code const code : {Code::duplicate_allowed, Code::recovered, Code::lost_excused,
-                            Code::unseen, Code::vacuous}) {
+    for (Code const code : reports::note_codes) {
         if (result.judgement.count(code) > 0) {
             std::string name{"judge."};
             for (char const c : reports::code_name(code)) {

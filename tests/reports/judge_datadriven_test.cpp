@@ -6,6 +6,7 @@
 // With REWRITE=1 in the environment the expected parts are written anew (sums are kept as asked).
 #include "reference_judge.h"
 #include "reports/history/history_json.h"
+#include "reports/judge/group_report.h"
 #include "reports/judge/judge.h"
 
 #include <catch2/catch.hpp>
@@ -68,6 +69,9 @@ std::string found_text(const reports::Judgement& judgement, const std::string& e
     for (const auto& finding : judgement.notes) {
         text += "note " + reports::to_json(finding) + "\n";
     }
+    if (!judgement.groups.empty()) {
+        text += "groups " + reports::groups_json(judgement.groups) + "\n";
+    }
     std::istringstream in{expected};
     for (std::string line; std::getline(in, line);) {
         if (line.starts_with("sums ")) {
@@ -103,7 +107,11 @@ TEST_CASE("judge: every example gets its expected verdict", "[judge]") {
                              example.history + "----\n" + found;
             } else {
                 CHECK(found == example.expected);
-                CHECK(reports::to_json(*judgement) == reference_judge(example.history));
+                // The codes of groups have a model instead: judge_groups_test.cpp.
+                if (judgement->groups.empty() &&
+                    judgement->count(reports::Code::subscriber_gap) == 0) {
+                    CHECK(reports::to_json(*judgement) == reference_judge(example.history));
+                }
             }
         }
         if (rewrite) {

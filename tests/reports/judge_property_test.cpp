@@ -24,7 +24,12 @@ std::string judge_text(const std::string& text) {
         return history.error().text.find("sent twice") != std::string::npos ? "malformed"
                                                                             : history.error().text;
     }
-    auto const judgement = reports::judge(*history);
+    auto judgement = reports::judge(*history);
+    if (judgement) {  // the reference knows no groups
+        std::erase_if(judgement->notes, [](const reports::Finding& note) {
+            return note.code == reports::Code::subscriber_gap;
+        });
+    }
     return judgement ? reports::to_json(*judgement) : judgement.error().text;
 }
 

@@ -126,13 +126,15 @@ const PropertyRow properties[] = {
     {"checks_hold", {"CHECK"}, false, "", "no assertion of the broker fails"},
 };
 
-constexpr std::array<std::string_view, 23> anomalies = {
+constexpr std::array<std::string_view, 29> anomalies = {
     "LOST_ACKED",          "DUPLICATE",        "ABORTED_READ",         "PHANTOM",
     "WRONG_PARTITION",     "READ_BEFORE_SEND", "CORRUPT_RECORD",       "INCONSISTENT_OFFSET",
     "ACK_OFFSET_MISMATCH", "REALTIME_REORDER", "PRODUCER_REORDER",     "POLL_NONMONOTONIC",
     "POLL_SKIP",           "OFFSET_GAP",       "READ_THEN_LOST",       "READ_ABOVE_HW",
     "HW_REGRESSION",       "HW_AHEAD",         "ACK_BEFORE_DURABLE",   "REPLICA_DIVERGENCE",
-    "COMMITTED_TRUNCATED", "TORN_BATCH",       "ACKED_AFTER_DELETION",
+    "COMMITTED_TRUNCATED", "TORN_BATCH",       "ACKED_AFTER_DELETION", "GROUP_SKIP",
+    "COMMIT_LOST",         "DELETION_LOST",    "PHANTOM_OFFSET",       "TWO_OWNERS",
+    "ZOMBIE_COMMIT",
 };
 
 // Events of the simulation; the probes of the broker are events, too. node_recovered: every log of
@@ -153,8 +155,14 @@ constexpr std::array<std::string_view, 7> of_partitions = {
     "leader_elected",     "leader_stepped_down", "log_truncated",    "raft_committed",
     "snapshot_installed", "log_compacted",       "log_start_applied"};
 
-constexpr std::array<std::string_view, 4> notes = {"judge.duplicate_allowed", "judge.lost_excused",
-                                                   "judge.recovered", "judge.unseen"};
+constexpr std::array<std::string_view, 13> notes = {
+    "judge.duplicate_allowed",   "judge.lost_excused",
+    "judge.recovered",           "judge.unseen",
+    "judge.committed_unhandled", "judge.skipped_by_reset",
+    "judge.skipped_by_admin",    "judge.expired_unhandled",
+    "judge.not_reached",         "judge.repeated_uncommitted",
+    "judge.repeated_by_zombie",  "judge.repeated_by_reset",
+    "judge.repeated_by_rewind"};
 
 }  // namespace
 

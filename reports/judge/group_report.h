@@ -1,0 +1,17 @@
+// The accounts of consumer groups, as text and as JSON.
+#pragma once
+
+#include "reports/judge/finding.h"
+
+#include <span>
+#include <string>
+
+namespace brokersim::reports {
+
+/// A few lines for each group; empty without groups.
+[[nodiscard]] std::string groups_text(std::span<const GroupAccount> groups);
+
+/// A JSON array with one object for each group.
+[[nodiscard]] std::string groups_json(std::span<const GroupAccount> groups);
+
+}  // namespace brokersim::reports
