@@ -4,4 +4,8 @@ brokersim_library(brokersim_clients brokersim::clients
             fetched_records.cpp offset_request.cpp payload.cpp prober.cpp producer.cpp
             producer_retries.cpp producer_takeover.cpp reader.cpp record_times.cpp recorder.cpp
             send_history.cpp wrong_calls.cpp
+            group/application.cpp group/assignors.cpp group/consumer.cpp
+            group/consumer_protocol.cpp group/coordinator_link.cpp group/fetcher.cpp
+            group/group_admin.cpp group/group_history.cpp group/member.cpp
+            group/member_offsets.cpp group/membership.cpp
     LINK brokersim::devices brokersim::diagnosis broker::partition)

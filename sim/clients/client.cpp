@@ -136,7 +136,7 @@ void Client::ask_versions(Link& link) {
                              protocol::RequestInfo{.api_version = tag.version,
                                                    .correlation_id = tag.correlation_id,
                                                    .client_id = std::nullopt},
-                             protocol::ApiVersionsRequest{.client_software_name = "brokersim",
+                             protocol::ApiVersionsRequest{.client_software_name = config_.software,
                                                           .client_software_version = "1"});
     link.requests.push_back(Request{tag, now() + config_.request_timeout});
     port_.send(*link.connection, tag, std::move(frame));
@@ -164,6 +164,7 @@ void Client::break_link(Link& link, bool close) {
         }
         cluster_.forget_leader_at(broker);
     }
+    on_broken(broker);
     for (const Request& request : failed) {
         if (request.tag.kind == RequestKind::api_versions) {
             continue;  // the subclass has no request on this connection yet
@@ -175,6 +176,12 @@ void Client::break_link(Link& link, bool close) {
         } else {
             unanswered(request);
         }
+    }
+}
+
+void Client::disconnect() {
+    for (Link& link : links_) {
+        break_link(link, true);
     }
 }
 

@@ -13,6 +13,7 @@
 #include "broker_core/broker/topics.h"
 #include "broker_core/protocol/error_code.h"
 #include "sim/clients/client_versions.h"
+#include "sim/clients/endpoint.h"
 #include "sim/clients/metadata_cache.h"
 #include "sim/devices/connection.h"
 #include "sim/engine/scheduler.h"
@@ -50,6 +51,10 @@ public:
         (void)event;
         (void)broker;
     }
+    /// Whether the faults are over, and the cluster is to come to rest.
+    [[nodiscard]] virtual bool is_settling() const { return false; }
+    /// A member's application has received records that were fetched earlier, under these terms.
+    virtual void on_records_used(const AnswerTerms& /*terms*/) {}
 
 private:
     const Scheduler& scheduler_;
@@ -62,6 +67,7 @@ struct ClientConfig {
     Duration request_timeout{1'000'000'000};
     Duration retry_backoff{100'000'000};
     ClientVersions versions;
+    std::string_view software = "brokersim";  // its name in ApiVersions
 };
 
 /// The longest wait before a retry. Waits double with each failure at one leader, as in Kafka's
@@ -70,29 +76,25 @@ inline Duration longest_backoff(Duration first) {
     return std::max(first, Duration{1'000'000'000});
 }
 
-class Client {
+class Client : public Endpoint {
 public:
     Client(const ClientConfig& config, const broker::Topics& topics, ClientPort& port);
-    virtual ~Client() = default;
-    Client(const Client&) = delete;
-    Client& operator=(const Client&) = delete;
 
-    void on_connected(std::uint32_t connection);
-    void on_closed(std::uint32_t connection);  // the connection broke, or was refused
-    void on_response(std::uint32_t connection, const FrameInFlight& frame);
-    void on_timer();
+    void on_connected(std::uint32_t connection) final;
+    void on_closed(std::uint32_t connection) final;
+    void on_response(std::uint32_t connection, const FrameInFlight& frame) final;
+    void on_timer() final;
+    void pump() final;
+    void on_created(std::uint32_t partition) override;
+    void on_deleted(std::uint32_t partition) override;
+
     /// The index of this client among all clients, from 0.
     [[nodiscard]] std::uint32_t id() const { return config_.id; }
-    /// Sends what can be sent now; called once to start and after every event.
-    void pump();
-
     [[nodiscard]] bool has_requests() const;
     /// Sets the broker that this client asks for metadata next. For scripted workloads.
     void set_contact(std::uint32_t broker);
-    /// The partition exists from now on, and this client begins to use it.
-    virtual void on_created(std::uint32_t partition);
-    /// The partition was deleted: this client gives up its pending requests for it.
-    virtual void on_deleted(std::uint32_t partition);
+    /// Closes all connections; their requests stay unanswered.
+    void disconnect();
 
 protected:
     struct Request {
@@ -106,6 +108,8 @@ protected:
     virtual void answered(const Request& request, ByteSpan body) = 0;
     /// The request timed out or its connection broke, so its outcome is unknown.
     virtual void unanswered(const Request& request) = 0;
+    /// The connection to this broker has ended, or could not be made.
+    virtual void on_broken(std::uint32_t /*broker*/) {}
     /// Whether this client needs to know leaders now.
     virtual bool wants_metadata() const = 0;
     [[nodiscard]] virtual Time own_deadline() const { return Time::never(); }

@@ -18,6 +18,17 @@ struct ClientVersions {
     std::int16_t list_offsets = 2;
     std::int16_t produce = 7;
     std::int16_t fetch = 11;
+    /// Selects the version of each request of consumer groups; 0: the newest that is offered.
+    std::uint64_t groups_seed = 0;
+
+    [[nodiscard]] std::int16_t of_groups(broker::protocol::ApiKey key) const {
+        const auto& api = *broker::protocol::find_api(static_cast<std::int16_t>(key));
+        if (groups_seed == 0) {
+            return api.version_max;
+        }
+        broker::Random random{groups_seed, "group.version", static_cast<std::uint64_t>(key)};
+        return static_cast<std::int16_t>(random.between(api.version_min, api.version_max));
+    }
 };
 
 /// Draws each version from all that the broker serves.
@@ -33,7 +44,8 @@ inline ClientVersions draw_versions(broker::Random random) {
             draw(ApiKey::init_producer_id),
             draw(ApiKey::list_offsets),
             draw(ApiKey::produce, broker::protocol::produce_version_of_batches),
-            draw(ApiKey::fetch)};
+            draw(ApiKey::fetch),
+            random.next()};
 }
 
 }  // namespace brokersim

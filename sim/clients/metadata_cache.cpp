@@ -2,6 +2,7 @@
 #include "sim/clients/metadata_cache.h"
 
 #include "broker_core/protocol/metadata.h"
+#include "sim/clients/user_partitions.h"
 
 namespace brokersim {
 
@@ -13,7 +14,7 @@ MetadataCache::MetadataCache(const broker::Topics& topics, std::uint32_t first_c
       in_use_(leaders_.size()),
       contact_{first_contact} {
     for (const broker::PartitionInfo& info : topics.partitions()) {
-        set(info.id.value(), !topics.topic_of(info.id).created_later, std::nullopt);
+        set(info.id.value(), is_used_from_start(topics.topic_of(info.id)), std::nullopt);
     }
 }
 

@@ -4,6 +4,7 @@
 #include "broker_core/protocol/list_offsets.h"
 #include "sim/clients/error_meaning.h"
 #include "sim/clients/offset_request.h"
+#include "sim/clients/user_partitions.h"
 
 #include <limits>
 
@@ -18,7 +19,7 @@ Prober::Prober(const ClientConfig& config, Duration interval, const broker::Topi
       times_{times},
       waiting_{topics.partitions().size()} {
     for (const broker::PartitionInfo& info : topics.partitions()) {
-        partitions_.push_back(Partition{.exists = !topics.topic_of(info.id).created_later});
+        partitions_.push_back(Partition{.exists = is_used_from_start(topics.topic_of(info.id))});
         schedule(info.id.value());
     }
 }

@@ -8,6 +8,7 @@
 #include "sim/clients/error_meaning.h"
 #include "sim/clients/offset_request.h"
 #include "sim/clients/request_parts.h"
+#include "sim/clients/user_partitions.h"
 
 #include <algorithm>
 #include <utility>
@@ -49,7 +50,7 @@ Reader::Reader(const ClientConfig& config, ReaderRole role, const broker::Topics
       epoch_random_{config.seed, "reader.epoch", config.id} {
     partitions_.resize(topics.partitions().size());
     for (const broker::PartitionInfo& info : topics.partitions()) {
-        partitions_[info.id.value()].complete = topics.topic_of(info.id).created_later;
+        partitions_[info.id.value()].complete = !is_used_from_start(topics.topic_of(info.id));
     }
     begun_ = role == ReaderRole::consumer;
 }

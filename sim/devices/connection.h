@@ -24,7 +24,8 @@ enum class RequestKind : std::uint8_t {
     list_offsets,
     produce,
     fetch,
-    admin  // any request of the administrator's client: see sim/clients/admin_call.h
+    admin,  // any request of the administrator's client: see sim/clients/admin_call.h
+    group   // any request about consumer groups
 };
 
 /// The simulator's record of a request in flight, against which it checks the response. A produce
@@ -68,8 +69,8 @@ struct RequestTag {
     std::int32_t min_bytes = 1;       // fetch: the broker waits for this many bytes
     Time wait_ends;                   // arrival + max_wait, on the broker's monotonic clock
     std::int32_t named_epoch = -1;    // fetch: current_leader_epoch of the request; -1: none
-    std::uint32_t call = 0;           // admin: its index among the calls of the run
-    bool may_wait = false;            // admin: the broker need not answer at once
+    std::uint32_t call = 0;           // admin, group: its index among the calls of the run
+    bool may_wait = false;            // admin, group: the broker need not answer at once
     std::vector<RequestTag> further;  // the other partitions, in the order of the request
     /// If set, the request also names a nonexistent partition of its first topic, at this index
     /// among the request's partitions.
