@@ -1,6 +1,8 @@
 // The entries that move the start of the records.
 #include "sim/oracle/invariants/retention_rules.h"
 
+#include "sim/clients/user_partitions.h"
+
 #include <fmt/core.h>
 
 #include <algorithm>
@@ -67,6 +69,9 @@ void RetentionRules::on_log_start(std::uint32_t node, PartitionId partition,
 
 RetentionRules::Limits RetentionRules::limits_of(PartitionId partition) const {
     const broker::TopicConfig& topic = topics_.topic_of(partition);
+    if (is_internal(topic)) {
+        return {};
+    }
     return {topic.retention_bytes != 0 ? topic.retention_bytes : default_limits_.bytes,
             topic.retention_time != Duration{} ? topic.retention_time : default_limits_.time};
 }
@@ -95,7 +100,8 @@ void RetentionRules::check_limits(std::uint32_t node, PartitionId partition, Log
     Limits const limits = limits_of(partition);
     // The node names the last entry that it had applied before the one that moves the start.
     const EntryInfo* const mover = committed.at(entry.next());
-    if (start <= former) {
+    // A coordinator deletes offsets that it has copied, which G3 checks.
+    if (start <= former || is_internal(topics_.topic_of(partition))) {
         return;
     }
     auto const decided =

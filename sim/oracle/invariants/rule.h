@@ -241,6 +241,28 @@
 // B21 LeaderEpoch: send_invariants.h
 //     A fetch that names a leader epoch is served under that epoch only, and refused as outdated or
 //     as unknown only if it is (KIP-320).
+// B22 OutOfRange: send_invariants.h
+//     OFFSET_OUT_OF_RANGE is answered only below the log start or beyond the true end.
+//
+// Consumer groups. The headers are in sim/oracle/groups/. After a legal loss in the partition of
+// the offsets, G1 to G3 begin anew.
+//
+// G1  OneOwner: generation_rules.h
+//     A partition has at most one owner in a generation, and a group's generations never repeat
+//     while it has offsets.
+// G2  FormerMemberRefused: generation_rules.h
+//     A commit of a former member or generation is refused.
+// G3  CommitsSurvive: commit_ledger.h
+//     An acknowledged commit or deletion survives whatever an acknowledged message survives, and no
+//     answer shows an older one.
+// G4  GroupProgress: sim/world/group_progress.h
+//     After the faults a group of healthy members becomes stable, and reads every partition to its
+//     end, in bounded time.
+// G5  RebalancesHaveCauses: rebalance_rules.h
+//     A coordinator admits members, removes them and rebalances exactly when a request or a timeout
+//     calls for it.
+// G6  GroupAnswers: group_answers.h
+//     An answer about a group agrees with the coordinator's state between request and answer.
 //
 // Liveness. L1 to L4 must hold when the run has settled after the faults.
 //
@@ -278,6 +300,7 @@
 //     reserve could hold, and no log whose records are all deleted. Only essential files get
 //     the space of the reserve.
 //     admission_limit.h: batches in flight stay within broker.admission_bytes.
+//     sim/oracle/groups/group_checks.h: the coordinator rewrites its log of offsets.
 //     sim/world/memory_rule.h: a broker keeps no state of connections that have ended.
 // L9  sim/world/catch_up_rule.h
 //     A follower that is back stores what had been committed within a bound, also while clients
@@ -310,16 +333,19 @@ enum class Rule : std::uint8_t {
     r1, r2, r3, r4, r5, r6, r7, r8, r9, r10, r11, r12, r13, r14, r15, r16, r17, r18, r19, r20, r21,
     r22, r23, r24, r25, r26, r27, r28, r29, r30, r31,
     b1, b2, b3, b5, b6, b7, b9, b10, b11, b12, b13, b14, b15, b16, b17, b18, b19, b20, b21,
+    b22,
+    g1, g2, g3, g4, g5, g6,
     l1, l2, l3, l4, l5, l6, l7, l8, l9, l10, l11,
     // clang-format on
 };
 
-inline constexpr std::array<std::string_view, 61> rule_names = {
-    "R1",  "R2",  "R3",  "R4",  "R5",  "R6",  "R7",  "R8",  "R9",  "R10", "R11", "R12", "R13",
-    "R14", "R15", "R16", "R17", "R18", "R19", "R20", "R21", "R22", "R23", "R24", "R25", "R26",
-    "R27", "R28", "R29", "R30", "R31", "B1",  "B2",  "B3",  "B5",  "B6",  "B7",  "B9",  "B10",
-    "B11", "B12", "B13", "B14", "B15", "B16", "B17", "B18", "B19", "B20", "B21", "L1",  "L2",
-    "L3",  "L4",  "L5",  "L6",  "L7",  "L8",  "L9",  "L10", "L11"};
+inline constexpr std::array<std::string_view, 68> rule_names = {
+    "R1",  "R2",  "R3",  "R4",  "R5",  "R6",  "R7",  "R8",  "R9",  "R10", "R11", "R12",
+    "R13", "R14", "R15", "R16", "R17", "R18", "R19", "R20", "R21", "R22", "R23", "R24",
+    "R25", "R26", "R27", "R28", "R29", "R30", "R31", "B1",  "B2",  "B3",  "B5",  "B6",
+    "B7",  "B9",  "B10", "B11", "B12", "B13", "B14", "B15", "B16", "B17", "B18", "B19",
+    "B20", "B21", "B22", "G1",  "G2",  "G3",  "G4",  "G5",  "G6",  "L1",  "L2",  "L3",
+    "L4",  "L5",  "L6",  "L7",  "L8",  "L9",  "L10", "L11"};
 static_assert(rule_names.size() == static_cast<std::size_t>(Rule::l11) + 1);
 
 constexpr std::string_view name_of(Rule rule) {

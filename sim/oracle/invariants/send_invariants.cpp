@@ -118,10 +118,13 @@ void SendInvariants::on_fetch_answer(std::uint32_t node, const RequestTag& tag, 
     if (last_.fetched_bytes > std::min(part_bytes_max_, fetch_bytes_max_)) {
         check_fetch_limits(violations_, node, *answer, {part_bytes_max_, fetch_bytes_max_});
     }
-    each_part(node, tag, answer, broker,
-              [&](const RequestTag& of, const auto& part, std::int64_t epoch) {
-                  on_fetch(node, of, part, epoch);
-              });
+    each_part(
+        node, tag, answer, broker, [&](const RequestTag& of, const auto& part, std::int64_t epoch) {
+            on_fetch(node, of, part, epoch);
+            if (part.error == KafkaError::offset_out_of_range) {
+                check_out_of_range(node, of, epoch, broker.replica(PartitionId{of.partition}));
+            }
+        });
 }
 
 std::int64_t SendInvariants::on_response(std::uint32_t node, const RequestTag& tag,
@@ -154,6 +157,7 @@ std::int64_t SendInvariants::on_response(std::uint32_t node, const RequestTag& t
                       });
             break;
         case RequestKind::admin:  // R31
+        case RequestKind::group:  // G6
         case RequestKind::api_versions:
         case RequestKind::metadata:
         case RequestKind::init_producer_id:

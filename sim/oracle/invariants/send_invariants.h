@@ -92,6 +92,9 @@ private:
                          const broker::Node& broker);
     void on_fetch(std::uint32_t node, const RequestTag& tag,
                   const broker::protocol::FetchPartitionResponse& part, std::int64_t epoch);
+    /// B22. replica: nullptr if the broker has none by now.
+    void check_out_of_range(std::uint32_t node, const RequestTag& tag, std::int64_t epoch,
+                            const broker::Replica* replica);
     /// B7: a partition with records has a part without any, though there was room for them.
     void check_left_out(std::uint32_t node, const RequestTag& tag,
                         const broker::protocol::FetchPartitionResponse& part, std::int64_t epoch);

@@ -126,6 +126,35 @@ void SendInvariants::on_fetch(std::uint32_t node, const RequestTag& tag,
     }
 }
 
+void SendInvariants::check_out_of_range(std::uint32_t node, const RequestTag& tag,
+                                        std::int64_t epoch, const broker::Replica* replica) {
+    PartitionId const partition{tag.partition};
+    if (logs_.has_ended(partition) || of_former_lineage(partition, earliest_epoch(tag, epoch))) {
+        return;
+    }
+    const InfoLog& committed = logs_.committed(partition);
+    const EntryInfo* const last = committed.at(committed.last_index());
+    std::int64_t start = last == nullptr ? committed.end_offset() : last->log_start;
+    if (logs_.lineage(partition) != Term{}) {
+        // After a legal loss, the snapshot of one replica may keep a start that no entry sets.
+        bool const is_known = replica != nullptr && replica->serving();
+        start = is_known ? std::max(start, replica->records().log_start().value()) : INT64_MAX;
+    }
+    // The log reached at least as far as any client had been told before the request.
+    std::int64_t const end =
+        std::max(of_former_lineage(partition, tag.floor_epoch) ? -1 : tag.watermark_floor,
+                 of_former_lineage(partition, tag.acked_epoch) ? -1 : tag.acked_floor);
+    violations_.checked(Rule::b22);
+    if (start <= tag.fetch_offset && tag.fetch_offset <= end) {
+        violations_.add("B22", node, [&] {
+            return fmt::format(
+                "n{} called offset {} of {} out of range, though the log starts at {} and had "
+                "reached {}",
+                node, tag.fetch_offset, topics_.label(partition), start, end);
+        });
+    }
+}
+
 void SendInvariants::check_left_out(std::uint32_t node, const RequestTag& tag,
                                     const protocol::FetchPartitionResponse& part,
                                     std::int64_t epoch) {

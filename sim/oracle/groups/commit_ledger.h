@@ -1,0 +1,68 @@
+// CommitLedger: the commits and deletions that coordinators have received, in the order of the log.
+// Checks G3.
+//
+// A write is confirmed once it is acknowledged, or an answer has shown it. An OffsetFetch must show
+// the last write that was confirmed before it arrived, or a later one that was not refused. On one
+// connection, an earlier request counts as confirmed before.
+//
+//   G3.older    the answer shows an older commit, or none
+//   G3.deleted  it shows a commit from before a confirmed deletion
+//   G3.foreign  it shows what no accepted commit has said
+#pragma once
+
+#include "sim/oracle/groups/group_call.h"
+#include "sim/oracle/invariants/checker.h"
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <utility>
+
+namespace brokersim {
+
+/// The error that a coordinator must give one part of a commit that it accepts.
+[[nodiscard]] broker::protocol::KafkaError part_error(
+    const broker::Topics& topics, std::string_view topic,
+    const broker::protocol::CommittedPartition& part);
+
+class CommitLedger : Checker {
+public:
+    enum class Outcome : std::uint8_t { acknowledged, refused };
+
+    explicit CommitLedger(const Evidence& evidence) : Checker{evidence} {}
+
+    /// Notes the writes of an OffsetCommit or DeleteGroups request.
+    void on_arrival(const GroupCall& call);
+    /// now: on the clock of LogPlace::arrival.
+    void on_outcome(const GroupCall& call, std::string_view group, Outcome outcome,
+                    std::uint64_t now);
+    void on_fetched(const GroupCall& call, const broker::protocol::OffsetFetchResponse& response,
+                    std::uint64_t now);
+    /// After a legal loss no write counts as confirmed.
+    void on_loss();
+
+    /// Whether every coordinator from now on must know an offset of the group.
+    [[nodiscard]] bool has_offsets(std::string_view group) const;
+
+private:
+    struct Value {
+        std::int64_t offset = -1;
+        std::int32_t epoch = -1;
+        std::string metadata;
+    };
+    struct Write {
+        std::optional<Value> value;  // nullopt: a deletion
+        broker::ConnectionId connection;
+        std::optional<std::uint64_t> confirmed_at;
+    };
+    using Writes = std::map<LogPlace, Write>;
+
+    void check(const GroupCall& call, PartitionId partition,
+               const broker::protocol::FetchedOffset& shown, std::uint64_t now);
+
+    /// By group and partition.
+    std::map<std::string, std::map<PartitionId, Writes>, std::less<>> groups_;
+};
+
+}  // namespace brokersim

@@ -1,0 +1,283 @@
+// Keeps a view of each coordinator, and the requests that it has not answered.
+#include "sim/oracle/groups/group_checks.h"
+
+#include "sim/clients/group/member_offsets.h"
+#include "sim/oracle/groups/group_answers.h"
+
+#include <fmt/core.h>
+
+#include <set>
+
+namespace brokersim {
+
+namespace protocol = broker::protocol;
+using protocol::KafkaError;
+
+GroupChecks::GroupChecks(const Evidence& evidence, PartitionId offsets,
+                         const broker::Tuning& tuning)
+    : evidence_{evidence},
+      offsets_{offsets},
+      tuning_{tuning.groups},
+      commits_{evidence},
+      generations_{evidence, commits_},
+      brokers_(evidence.topics.brokers()) {}
+
+bool GroupChecks::is_of_lost_log(const LogPlace& place) const {
+    return place.losses != losses_ || place.term < lineage_;
+}
+
+void GroupChecks::on_loss() {
+    ++losses_;
+    lineage_ = evidence_.logs.lineage(offsets_);
+    commits_.on_loss();
+    generations_.on_loss();
+}
+
+void GroupChecks::check_log_size(std::uint32_t node, const broker::Node& state) {
+    const CoordinatorView& view = *brokers_[node - 1].view;
+    if (!view.term) {
+        return;
+    }
+    // Upper bounds of a record, if it has a batch of its own.
+    constexpr std::uint64_t offset_bytes = 200;
+    constexpr std::uint64_t member_bytes = 300;
+    std::uint64_t const partitions = evidence_.topics.partitions().size();
+    std::uint64_t tables = member_bytes;
+    for (const auto& [name, group] : view.groups) {
+        tables += offset_bytes * partitions + member_bytes * (group.members.size() + 1);
+    }
+    // The last copy, the records that it began with, and four times the tables since then.
+    constexpr std::uint64_t copies = 6;
+    std::uint64_t const bytes = state.replica(offsets_)->records().retained_bytes();
+    evidence_.violations.checked(Rule::l8);
+    if (bytes > tuning_.rewrite_from_bytes * 2 + tables * copies) {
+        evidence_.violations.add("L8.offsets", node, [&] {
+            return fmt::format("n{} keeps {} bytes of offsets, whose latest records take below {}",
+                               node, bytes, tables);
+        });
+    }
+}
+
+// ---------------------------------------------------------------------------------------------
+// Requests and steps
+
+std::uint32_t GroupChecks::on_arrival(std::uint32_t node, const broker::RequestReceived& request) {
+    Broker& broker = brokers_[node - 1];
+    GroupCall& call = calls_.try_emplace(++arrivals_, node, request).first->second;
+    call.views.push_back(broker.view);
+    call.place = {losses_, broker.view->term.value_or(broker::Term{}), ++clock_};
+    broker.arriving = &call;
+    if (broker.view->term) {
+        commits_.on_arrival(call);
+    }
+    return arrivals_;
+}
+
+void GroupChecks::on_step(std::uint32_t node, const broker::Node& state, const broker::Event& event,
+                          Time now) {
+    if (evidence_.logs.lineage(offsets_) != lineage_) {
+        on_loss();
+    }
+    if (const auto* const closed = std::get_if<broker::ConnectionClosed>(&event)) {
+        on_closed(node, closed->connection, now);
+    }
+    Broker& broker = brokers_[node - 1];
+    GroupCall* const call = std::exchange(broker.arriving, nullptr);
+    std::shared_ptr<const CoordinatorView> const before = broker.view;
+    if (!is_current(*before, state, offsets_)) {
+        broker.view = std::make_shared<CoordinatorView>(view_of(state, offsets_));
+        for (auto& [number, waiting] : calls_) {
+            if (waiting.node == node) {
+                waiting.views.push_back(broker.view);
+            }
+        }
+        on_new_view(node, *before, call, now);
+    }
+    if (call != nullptr) {
+        call->views_of_arrival = call->views.size();
+        call->arrived_at = now;
+        auto const pending = broker.pending_ids.find(call->member());
+        if (pending != broker.pending_ids.end()) {
+            call->names_pending_id = now < pending->second;
+            broker.pending_ids.erase(pending);
+        }
+    }
+    if (!before->term || before->term != broker.view->term) {
+        return;
+    }
+    for (auto& [name, rules] : broker.groups) {
+        rules.on_step(before->group(name), broker.view->group(name),
+                      call != nullptr && call->group() == name ? call : nullptr, now);
+    }
+}
+
+void GroupChecks::on_new_view(std::uint32_t node, const CoordinatorView& before,
+                              const GroupCall* call, Time now) {
+    Broker& broker = brokers_[node - 1];
+    const CoordinatorView& view = *broker.view;
+    bool const is_resumed = view.term != before.term;
+    if (is_resumed) {
+        broker.groups.clear();
+        broker.pending_ids.clear();
+    }
+    if (!view.term) {
+        return;
+    }
+    for (const auto& [name, group] : view.groups) {
+        broker.groups.try_emplace(name, evidence_, tuning_, node, name,
+                                  is_resumed ? group : before.group(name), now);
+    }
+    LogPlace const place{losses_, *view.term, ++clock_};
+    if (is_of_lost_log(place)) {
+        return;
+    }
+    if (is_resumed) {
+        generations_.on_resumed(node, view, place);
+        return;
+    }
+    for (const auto& [name, rules] : broker.groups) {
+        generations_.on_change(node, place, name, before.group(name), view.group(name), call);
+    }
+}
+
+void GroupChecks::end_call(std::uint32_t number, std::string_view member, Time now) {
+    auto const at = calls_.find(number);
+    Broker& broker = brokers_[at->second.node - 1];
+    if (auto const rules = broker.groups.find(at->second.group()); rules != broker.groups.end()) {
+        rules->second.on_ended(at->second, member, now);
+    }
+    calls_.erase(at);
+}
+
+void GroupChecks::on_closed(std::uint32_t node, broker::ConnectionId connection, Time now) {
+    for (auto& [name, rules] : brokers_[node - 1].groups) {
+        rules.on_closed(connection);
+    }
+    for (auto at = calls_.begin(); at != calls_.end();) {
+        const auto& [number, call] = *at++;
+        if (call.connection == connection) {
+            end_call(number, {}, now);
+        }
+    }
+}
+
+void GroupChecks::on_down(std::uint32_t node) {
+    brokers_[node - 1] = {};
+    std::erase_if(calls_, [node](const auto& each) { return each.second.node == node; });
+}
+
+// ---------------------------------------------------------------------------------------------
+// Answers
+
+void GroupChecks::on_response(std::uint32_t number, ByteSpan payload, Time now) {
+    auto const at = calls_.find(number);
+    broker::Result<protocol::ResponseFrame> const frame = protocol::decode_response_frame(payload);
+    if (at != calls_.end() && frame) {
+        evidence_.violations.checked(Rule::g6);
+        end_call(number, check_answer(at->second, frame->body), now);
+    }
+}
+
+void GroupChecks::report(const GroupCall& call, const std::string& wrong) {
+    if (!wrong.empty()) {
+        evidence_.violations.add("G6", call.node,
+                                 [&] { return fmt::format("{} with {}", call.answered(), wrong); });
+    }
+}
+
+std::string GroupChecks::check_answer(const GroupCall& call, ByteSpan body) {
+    std::string member;
+    bool const counts = !is_of_lost_log(call.place);
+    auto const on = [&]<class Response>(broker::Result<Response> (*decode)(ByteSpan, std::int16_t),
+                                        auto check) {
+        if (static_cast<protocol::ApiKey>(call.header.api_key) != Response::api) {
+            return;
+        }
+        if (broker::Result<Response> const answer = decode(body, call.header.api_version)) {
+            check(*answer);
+        } else {
+            report(call, "a response that cannot be read");
+        }
+    };
+    auto const compare = [&](const auto& answer) { report(call, wrong_in(call, answer)); };
+    on(protocol::decode_heartbeat_response, compare);
+    on(protocol::decode_list_groups_response, compare);
+    on(protocol::decode_describe_groups_response, compare);
+    on(protocol::decode_join_group_response,
+       [&](const auto& answer) { member = check_join(call, answer); });
+    on(protocol::decode_sync_group_response, [&](const auto& answer) {
+        if (counts && answer.error == KafkaError::none) {
+            generations_.on_synced(call, answer.assignment);
+        }
+        compare(answer);
+    });
+    on(protocol::decode_leave_group_response,
+       [&](const auto& answer) { check_leave(call, answer); });
+    on(protocol::decode_offset_commit_response,
+       [&](const auto& answer) { check_commit(call, answer); });
+    on(protocol::decode_offset_fetch_response, [&](const auto& answer) {
+        if (counts && error_of(answer) == KafkaError::none) {
+            commits_.on_fetched(call, answer, ++clock_);
+        }
+    });
+    on(protocol::decode_delete_groups_response,
+       [&](const auto& answer) { check_deletion(call, answer); });
+    return member;  // a wrong FindCoordinator answer keeps a group from making progress (G4)
+}
+
+std::string GroupChecks::check_join(const GroupCall& call,
+                                    const protocol::JoinGroupResponse& answer) {
+    report(call, wrong_in(call, answer, tuning_));
+    Broker& broker = brokers_[call.node - 1];
+    if (answer.error == KafkaError::member_id_required && broker.view->term == call.place.term) {
+        std::int32_t const session_ms =
+            std::get<protocol::JoinGroupRequest>(call.request).session_timeout_ms;
+        broker.pending_ids.emplace(answer.member,
+                                   call.arrived_at + Duration{1'000'000} * session_ms);
+    }
+    if (answer.error != KafkaError::none) {
+        return {};
+    }
+    if (!is_of_lost_log(call.place)) {
+        generations_.on_joined(call, answer);
+    }
+    return std::string{answer.member};
+}
+
+void GroupChecks::check_leave(const GroupCall& call, const protocol::LeaveGroupResponse& answer) {
+    report(call, wrong_in(call, answer));
+    std::vector<protocol::LeavingMember> const entries = leaving_members(call);
+    for (std::size_t i = 0; i < entries.size(); ++i) {
+        if (!is_of_lost_log(call.place) && leave_error(answer, i) == KafkaError::none) {
+            generations_.on_left(call, entries[i]);
+        }
+    }
+}
+
+void GroupChecks::check_commit(const GroupCall& call,
+                               const protocol::OffsetCommitResponse& answer) {
+    reports::OpType const outcome = commit_outcome(error_of(&answer));
+    if (outcome == reports::OpType::fail) {
+        commits_.on_outcome(call, call.group(), CommitLedger::Outcome::refused, ++clock_);
+    } else if (outcome == reports::OpType::ok && !is_of_lost_log(call.place)) {
+        commits_.on_outcome(call, call.group(), CommitLedger::Outcome::acknowledged, ++clock_);
+        generations_.on_committed(call);
+    }
+    report(call, wrong_in(call, answer, evidence_.topics));
+}
+
+void GroupChecks::check_deletion(const GroupCall& call,
+                                 const protocol::DeleteGroupsResponse& answer) {
+    for (const protocol::DeletedGroup& deleted : answer.groups) {
+        if (deleted.error == KafkaError::non_empty_group ||
+            deleted.error == KafkaError::group_id_not_found) {
+            commits_.on_outcome(call, deleted.group, CommitLedger::Outcome::refused, ++clock_);
+        } else if (deleted.error == KafkaError::none && !is_of_lost_log(call.place)) {
+            commits_.on_outcome(call, deleted.group, CommitLedger::Outcome::acknowledged, ++clock_);
+            generations_.on_deleted(call, deleted.group);
+        }
+    }
+    report(call, wrong_in(call, answer));
+}
+
+}  // namespace brokersim
