@@ -23,10 +23,10 @@ AdminControl::Reply Administrator::reassign(const MoveOrder& order) {
 void Administrator::request(std::uint32_t element, std::uint32_t host, RequestWord word,
                             std::uint64_t seed) {
     // Only a leader looks into batches.
-    std::vector<std::uint32_t> partitions = lives_.existing_partitions();
+    std::vector<std::uint32_t> partitions = lives_.user_partitions();
     std::erase_if(partitions, [&](std::uint32_t id) { return cluster_.leader_of(id) != host; });
     if (partitions.empty()) {
-        partitions = lives_.existing_partitions();
+        partitions = lives_.user_partitions();
     }
     broker::PartitionId const partition{partitions.empty() ? 0
                                                            : partitions[seed % partitions.size()]};

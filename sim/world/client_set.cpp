@@ -11,6 +11,8 @@
 #include "sim/world/settle_budget.h"
 #include "sim/world/topic_lives.h"
 
+#include <fmt/core.h>
+
 #include <algorithm>
 
 namespace brokersim {
@@ -110,6 +112,42 @@ ClientConfig next_producer(const Setting& setting, std::uint32_t id,
     return client;
 }
 
+/// Appends the members and their administrator to `clients`.
+std::pair<std::vector<Member*>, GroupAdmin*> add_members(
+    const Setting& setting, ClientPort& port, std::vector<std::unique_ptr<Endpoint>>& clients) {
+    const RunConfig& config = setting.config;
+    auto const next = [&] {
+        return next_client(setting, static_cast<std::uint32_t>(clients.size()),
+                           harness_timeout(setting), reader_backoff);
+    };
+    std::vector<Member*> members;
+    std::vector<std::uint32_t> counts(config.groups.size());
+    for (const MemberConfig& member : config.members) {
+        ClientConfig client = next();
+        if (member.is_static) {
+            client.versions.groups_seed = 0;  // older versions have no group.instance.id
+        }
+        if (member.client == MemberClient::librdkafka) {
+            client.software = "librdkafka";
+            client.versions.api_versions = ClientVersions{}.api_versions;
+        }
+        std::string name =
+            fmt::format("{}/{}", config.groups[member.group].name, ++counts[member.group]);
+        Duration const start =
+            member.join_after == Duration{} ? Duration{} : config.warm_up + member.join_after;
+        auto made = std::make_unique<Member>(MemberSetup{config, member, client, std::move(name),
+                                                         setting.topics, port, setting.recorder},
+                                             Time{} + start);
+        members.push_back(made.get());
+        clients.push_back(std::move(made));
+    }
+    auto admin =
+        std::make_unique<GroupAdmin>(next(), config, setting.topics, port, setting.recorder);
+    std::pair added{std::move(members), admin.get()};
+    clients.push_back(std::move(admin));
+    return added;
+}
+
 bool has_admin(const RunConfig& config) {
     return std::ranges::any_of(config.plan, sends_requests);
 }
@@ -119,8 +157,10 @@ bool has_admin(const RunConfig& config) {
 std::uint32_t clients_of(const RunConfig& config) {
     constexpr std::uint32_t own = 2;
     std::uint32_t const probers = config.lookup_every > Duration{} ? 1 : 0;
-    return static_cast<std::uint32_t>(config.producers.size()) + config.consumers + own + probers +
-           (has_admin(config) ? 1 : 0);
+    auto const of_groups =
+        static_cast<std::uint32_t>(config.members.size() + (config.members.empty() ? 0 : 1));
+    return static_cast<std::uint32_t>(config.producers.size()) + config.consumers + of_groups +
+           own + probers + (has_admin(config) ? 1 : 0);
 }
 
 ClientSet::ClientSet(const Setting& setting, RunChecks& checks, const Cluster& cluster,
@@ -167,6 +207,11 @@ void ClientSet::add_consumers() {
         consumers_.push_back(client.get());
         clients_.push_back(std::move(client));
     }
+    if (!config.members.empty()) {
+        auto [members, admin] = add_members(setting_, *this, clients_);
+        members_.emplace(config, std::move(members), *admin,
+                         [this](std::uint32_t element) { faults_.mark_effective(element); });
+    }
     if (config.lookup_every > Duration{}) {
         RecordTimes& times = setting_.recorder.times();
         times.keep();
@@ -212,6 +257,9 @@ void ClientSet::stop() {
     for (Reader* const consumer : consumers_) {
         consumer->stop();
     }
+    if (members_) {
+        members_->stop();
+    }
     if (prober_ != nullptr) {
         prober_->stop();
     }
@@ -222,7 +270,7 @@ void ClientSet::stop() {
 }
 
 void ClientSet::begin() {
-    for (const std::unique_ptr<Client>& client : clients_) {
+    for (const std::unique_ptr<Endpoint>& client : clients_) {
         client->pump();
     }
 }
@@ -251,28 +299,31 @@ void ClientSet::on_response(const Work& work) {
     }
     successes_delivered_ += frame.successes;
     clients_[connection.client]->on_response(work.target, frame);
+    on_records_used(frame.terms);
+    for (const AnswerTerms& terms : frame.further) {
+        on_records_used(terms);
+    }
+}
+
+void ClientSet::on_records_used(const AnswerTerms& terms) {
     // After a legal loss, a former leader may still answer from the log that was replaced. The
     // records that it acknowledges or returns may be lost as well.
-    auto const maybe_declare_loss = [this](const AnswerTerms& terms) {
-        broker::PartitionId const partition{terms.partition};
-        if (terms.arrival_epoch >= 0 &&
-            terms.arrival_epoch <
-                static_cast<std::int64_t>(checks_.logs().lineage(partition).value())) {
-            setting_.declare_loss(partition);
-        }
-    };
-    maybe_declare_loss(frame.terms);
-    std::for_each(frame.further.begin(), frame.further.end(), maybe_declare_loss);
+    broker::PartitionId const partition{terms.partition};
+    if (terms.arrival_epoch >= 0 &&
+        terms.arrival_epoch <
+            static_cast<std::int64_t>(checks_.logs().lineage(partition).value())) {
+        setting_.declare_loss(partition);
+    }
 }
 
 void ClientSet::on_created(std::uint32_t partition) {
-    for (const std::unique_ptr<Client>& client : clients_) {
+    for (const std::unique_ptr<Endpoint>& client : clients_) {
         client->on_created(partition);
     }
 }
 
 void ClientSet::on_deleted(std::uint32_t partition) {
-    for (const std::unique_ptr<Client>& client : clients_) {
+    for (const std::unique_ptr<Endpoint>& client : clients_) {
         client->on_deleted(partition);
     }
 }

@@ -1,5 +1,6 @@
-// ClientSet: the producers and consumers of a run, the client that looks up offsets, the harness's
-// own settle producer and final reader, the administrator's client, and their connections.
+// ClientSet: the producers, consumers and members of a run, the client that looks up offsets, the
+// harness's own settle producer and final reader, the administrators' clients, and their
+// connections.
 #pragma once
 
 #include "sim/clients/admin_client.h"
@@ -7,6 +8,7 @@
 #include "sim/clients/producer.h"
 #include "sim/clients/reader.h"
 #include "sim/faults/client_control.h"
+#include "sim/world/member_set.h"
 #include "sim/world/run_checks.h"
 #include "sim/world/setting.h"
 
@@ -44,6 +46,8 @@ public:
     [[nodiscard]] const Reader& drain() const { return *drain_; }
     /// nullptr unless a fault of the plan sends_requests().
     [[nodiscard]] AdminClient* admin() { return admin_; }
+    /// nullptr unless the run has consumer groups.
+    [[nodiscard]] MemberSet* members() { return members_ ? &*members_ : nullptr; }
 
     void on_timer(std::uint32_t client) { clients_[client]->on_timer(); }
     void on_connected(std::uint32_t connection);
@@ -63,6 +67,8 @@ public:
     void wake(std::uint32_t client, Time at) override;
     [[nodiscard]] bool was_deleted(std::uint32_t partition) const override;
     void happened(std::string_view event, std::uint32_t broker) override;
+    [[nodiscard]] bool is_settling() const override { return setting_.phase >= Phase::settle; }
+    void on_records_used(const AnswerTerms& terms) override;
 
     // ClientControl
     [[nodiscard]] std::uint32_t count() const override {
@@ -86,13 +92,14 @@ private:
     const ProgressRule& progress_;
     FaultEngine& faults_;
     Announcements& announcements_;
-    std::vector<std::unique_ptr<Client>> clients_;
+    std::vector<std::unique_ptr<Endpoint>> clients_;
     std::vector<Producer*> producers_;  // the workload's producers, without the settle producer
     std::vector<Reader*> consumers_;
     Producer* settle_producer_ = nullptr;
     Reader* drain_ = nullptr;
     Prober* prober_ = nullptr;  // nullptr: no client looks up offsets
     AdminClient* admin_ = nullptr;
+    std::optional<MemberSet> members_;
     std::optional<Time> calm_since_;
     std::uint64_t successes_delivered_ = 0;
 };

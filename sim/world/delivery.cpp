@@ -292,7 +292,7 @@ void Delivery::deliver(Host& host, std::uint32_t connection, const FrameInFlight
         setting_.trace.observer()->on_request_received(host.number, host.incarnation, connection,
                                                        payload);
     }
-    const RequestTag* const tag =
+    RequestTag* const tag =
         note_arrival(setting_.network.connections().at(connection), host, frame);
     if (tag != nullptr && tag->kind == RequestKind::admin) {
         deliver_call(host, connection, *tag, frame.bytes);
@@ -302,6 +302,10 @@ void Delivery::deliver(Host& host, std::uint32_t connection, const FrameInFlight
         return fmt::format("n{} gets {} of client {}", host.number, request_text(payload),
                            setting_.network.connections().at(connection).client + 1);
     });
+    if (tag != nullptr && tag->kind == RequestKind::group) {
+        deliver_to_coordinator(host, connection, *tag, payload);
+        return;
+    }
     if (HeldRequests* const held = checks_.held(); held != nullptr && tag != nullptr) {
         held->on_arrival(host.number, connection, *tag);
     }
@@ -311,6 +315,17 @@ void Delivery::deliver(Host& host, std::uint32_t connection, const FrameInFlight
         check_silent_request(host, setting_.network.connections().at(connection), proposed,
                              checks_.violations());
     }
+}
+
+void Delivery::deliver_to_coordinator(Host& host, std::uint32_t connection, RequestTag& tag,
+                                      ByteSpan payload) {
+    std::string const address =
+        fmt::format("client{}", setting_.network.connections().at(connection).client + 1);
+    broker::RequestReceived const request{id_of(connection), payload, address};
+    if (GroupChecks* const groups = checks_.groups()) {
+        tag.call = groups->on_arrival(host.number, request);
+    }
+    steps_.step(host, request);
 }
 
 void Delivery::deliver_call(Host& host, std::uint32_t connection, const RequestTag& tag,
@@ -341,8 +356,8 @@ void Delivery::deliver_call(Host& host, std::uint32_t connection, const RequestT
     }
 }
 
-const RequestTag* Delivery::note_arrival(Connection& connection, const Host& host,
-                                         const FrameInFlight& request) const {
+RequestTag* Delivery::note_arrival(Connection& connection, const Host& host,
+                                   const FrameInFlight& request) const {
     connection.known_to_broker = true;
     connection.took_silent = connection.took_silent || !request.owed;
     if (!request.owed || connection.arrived >= connection.expected.size()) {

@@ -39,10 +39,12 @@ private:
     /// Passes the request to the broker, and records the replica's state at its arrival.
     void deliver(Host& host, std::uint32_t connection, const FrameInFlight& frame);
     /// The same for the administrator's client, whose bytes need not be a frame.
+    void deliver_to_coordinator(Host& host, std::uint32_t connection, RequestTag& tag,
+                                ByteSpan payload);
     void deliver_call(Host& host, std::uint32_t connection, const RequestTag& tag, ByteSpan bytes);
     /// Returns the tag of the request; nullptr if it has no response.
-    const RequestTag* note_arrival(Connection& connection, const Host& host,
-                                   const FrameInFlight& request) const;
+    RequestTag* note_arrival(Connection& connection, const Host& host,
+                             const FrameInFlight& request) const;
     /// Completes a disk operation, and informs the checks, the trace and the fault engine.
     broker::DiskDone complete(Host& host, std::uint32_t slot);
 

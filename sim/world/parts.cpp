@@ -19,7 +19,7 @@ Parts::Parts(const Setting& setting, const Checks& enabled, EventHandler& handle
              setting.config.limits,
              setting.config.seed,
              FaultReach{cluster, processes, machines, disks, drills, lives, administrator, clients,
-                        setting.network, setting.scheduler},
+                        setting.network, setting.scheduler, clients.members()},
              setting.trace,
              [this](std::string_view event, std::uint32_t host, std::string_view fault) {
                  announcements.tell(event, host, 1, fault);

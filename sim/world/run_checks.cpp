@@ -94,6 +94,10 @@ RunChecks::RunChecks(const RunConfig& config, const broker::Topics& topics,
         Evidence const evidence = evidence_of(*this, topics);
         admin_.emplace(AdminChecks{{evidence, recorder.calls()}, {evidence, config.tuning}});
     }
+    if (enabled_ && config.offsets_partition) {
+        groups_ = std::make_unique<GroupChecks>(
+            evidence_of(*this, topics), PartitionId{*config.offsets_partition}, config.tuning);
+    }
 }
 
 void RunChecks::on_start(std::uint32_t node, const Unreadable& damage) {
@@ -119,6 +123,9 @@ void RunChecks::on_down(std::uint32_t node) {
     held_.on_down(node);
     if (admin_) {
         admin_->moves.on_down(node);
+    }
+    if (groups_) {
+        groups_->on_down(node);
     }
 }
 
@@ -147,6 +154,9 @@ void RunChecks::on_disk(std::uint32_t node, PartitionId partition) {
     if (admin_) {
         admin_->moves.on_step(node, state, step.event, step.clock,
                               step.began_in == broker::NodeState::running);
+    }
+    if (groups_) {
+        groups_->on_step(node, state, step.event, step.clock.monotonic);
     }
     // This includes the last step of a process, whose messages are still sent.
     if (const auto* const datagram = std::get_if<broker::DatagramReceived>(&step.event)) {
@@ -235,6 +245,9 @@ RunChecks::Answer RunChecks::on_response(Time now, std::uint32_t node, RequestTa
                 admin_->answers.on_response(node, tag, payload, state)) {
             admin_->moves.on_accepted(*move);
         }
+    }
+    if (tag.kind == RequestKind::group) {
+        groups_->on_response(tag.call, payload, clock_.monotonic);
     }
     for (RequestTag& part : tag.further) {
         part.answer_epoch = term_at(state, PartitionId{part.partition});

@@ -7,6 +7,7 @@
 #pragma once
 
 #include "sim/oracle/disk_truth.h"
+#include "sim/oracle/groups/group_checks.h"
 #include "sim/oracle/invariants/admin_checks.h"
 #include "sim/oracle/invariants/beliefs.h"
 #include "sim/oracle/invariants/held_requests.h"
@@ -23,6 +24,7 @@
 #include "sim/world/outcome.h"
 
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <vector>
 
@@ -68,6 +70,8 @@ public:
     [[nodiscard]] HeldRequests* held() { return enabled_ ? &held_ : nullptr; }
     /// nullptr if the checks are off, or the run has no administrator's client.
     [[nodiscard]] AdminChecks* admin() { return admin_ ? &*admin_ : nullptr; }
+    /// nullptr if the checks are off, or the run has no consumer groups.
+    [[nodiscard]] GroupChecks* groups() { return groups_.get(); }
     void on_datagram(std::uint32_t node, broker::BrokerId to, ByteSpan datagram);
     struct Answer {
         std::int64_t epoch = -1;   // the broker's term of the first partition; -1: unknown
@@ -117,6 +121,7 @@ private:
     HeldRequests held_;
     NodeRecords records_;
     std::optional<AdminChecks> admin_;
+    std::unique_ptr<GroupChecks> groups_;
     broker::Instant clock_;  // the clock of the node whose step is being checked
 };
 

@@ -71,6 +71,13 @@ Duration on_slowest_clock(const RunConfig& config, Duration length) {
     return length * million / pace;
 }
 
+/// A round trip whose receiver reads, writes and syncs.
+Duration longest_exchange(const Setting& setting) {
+    const RunConfig& config = setting.config;
+    return setting.network.largest_latency() * 2 + slowest(config, config.disk_write) +
+           slowest(config, config.disk_sync) + slowest(config, read_times(config));
+}
+
 /// How long work that a fault has delayed still takes on the healed hosts.
 Duration remaining_delay(const Hosts& hosts, Time now) {
     Time last = now;
@@ -94,6 +101,11 @@ Duration slowest(const RunConfig& config, const Distribution& operation) {
     return Duration{operation.largest()} * slowness;
 }
 
+Duration longest_round(const Setting& setting) {
+    return longest_exchange(setting) +
+           on_slowest_clock(setting.config, setting.config.tuning.wal.group_window);
+}
+
 Duration harness_timeout(const Setting& setting) {
     // An answer may take the client's round trip, the leader's round trip to confirm a read, and
     // one disk read per partition, since the answers on a connection keep their order.
@@ -113,9 +125,8 @@ Duration settle_budget(const Setting& setting, const DiskTruth& truth, const Hos
         config.tuning.raft.election_timeout + config.tuning.raft.election_jitter;
     Duration const write = slowest(config, config.disk_write);
     Duration const sync = slowest(config, config.disk_sync);
-    Duration const read = slowest(config, read_times(config));
-    Duration const exchange = setting.network.largest_latency() * 2 + write + sync + read;
-    Duration const round = exchange + on_slowest_clock(config, config.tuning.wal.group_window);
+    Duration const exchange = longest_exchange(setting);
+    Duration const round = longest_round(setting);
     auto const files = static_cast<std::int64_t>(volume.files + volume.future_segments);
     // A starting broker copies its log tails and hard state to fresh files, which takes six disk
     // operations in sequence.

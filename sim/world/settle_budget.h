@@ -10,6 +10,9 @@ const Distribution& read_times(const RunConfig& config);
 /// The longest that a disk operation takes on any of the disks.
 Duration slowest(const RunConfig& config, const Distribution& operation);
 
+/// The longest that replicating one entry takes without faults.
+Duration longest_round(const Setting& setting);
+
 /// The request timeout of the clients for which a scenario sets none: consumers, look-ups, the
 /// settle producer and the drain. It is 1 s, unless a healthy broker may need longer to answer.
 Duration harness_timeout(const Setting& setting);

@@ -55,7 +55,8 @@ Settlement::Settlement(const Setting& setting, RunChecks& checks, const Cluster&
       clients_{clients},
       lives_{lives},
       core_{core},
-      standstill_{standstill} {}
+      standstill_{standstill},
+      groups_{setting} {}
 
 Time Settlement::new_deadline() const {
     return setting_.now() + settle_budget(setting_, checks_.truth(), cluster_.hosts());
@@ -123,6 +124,10 @@ bool Settlement::counts(PartitionId partition) const {
     return !standstill_.is_excused(partition) && lives_.exists(partition);
 }
 
+bool Settlement::takes_messages(PartitionId partition) const {
+    return counts(partition) && partition.value() != setting_.config.offsets_partition;
+}
+
 std::optional<Stuck> Settlement::unsettled() {
     standstill_.update();
     if (std::optional<Stuck> half = half_created()) {
@@ -143,7 +148,28 @@ std::optional<Stuck> Settlement::unsettled() {
     if (std::optional<Stuck> differ = differing_replicas()) {
         return differ;
     }
-    return starved_consumer();
+    if (std::optional<Stuck> starved = starved_consumer()) {
+        return starved;
+    }
+    return stalled_group();
+}
+
+std::optional<Stuck> Settlement::stalled_group() {
+    const MemberSet* const members = clients_.members();
+    if (members == nullptr || !counts(PartitionId{members->offsets_partition()})) {
+        return std::nullopt;
+    }
+    PartitionOffsets ends;
+    for (std::uint32_t const partition :
+         partitions_of(subscribed_topics(setting_.topics), setting_.topics)) {
+        if (counts(PartitionId{partition})) {
+            const Host& leader = cluster_[*cluster_.leader_of(partition)];
+            ends[partition] = leader.replica(PartitionId{partition})->high_watermark().value();
+        }
+    }
+    std::optional<std::string> why = groups_.check(*members, ends, checks_.violations());
+    deadline_ = std::max(deadline_, groups_.deadline());
+    return why ? std::optional{Stuck{"G4", std::move(*why)}} : std::nullopt;
 }
 
 std::optional<Stuck> Settlement::half_created() const {
@@ -228,7 +254,7 @@ std::optional<Stuck> Settlement::unacknowledged_message() {
     bool sends = false;
     for (const broker::PartitionInfo& info : setting_.topics.partitions()) {
         std::vector<bool>::reference sent = message_sent_[info.id.value()];
-        if (counts(info.id) && !sent) {
+        if (takes_messages(info.id) && !sent) {
             sent = sends = true;
             producer.produce(info.id.value());
         }
@@ -388,7 +414,7 @@ std::optional<Stuck> Settlement::starved_consumer() {
     for (std::size_t i = 0; i < consumers.size(); ++i) {
         for (const broker::PartitionInfo& info : setting_.topics.partitions()) {
             std::int64_t& before = first_moves_[i][info.id.value()];
-            if (before == fed || !counts(info.id)) {
+            if (before == fed || !takes_messages(info.id)) {
                 continue;
             }
             const broker::Replica& leader =

@@ -6,11 +6,13 @@
 //   L3  the replicas of a partition are equal, also those on new disks, and nothing is left of
 //       deleted ones
 //   L4  every request of a producer is answered
+//   G4  every consumer group is stable, and has read its partitions (group_progress.h)
 //
 // Partitions whose standstill is excused (standstill.h) are left out. All of it must hold for two
 // election timeouts. The cluster has settled once its metadata is right, too (metadata_rule.h).
 #pragma once
 
+#include "sim/world/group_progress.h"
 #include "sim/world/host.h"
 #include "sim/world/run_checks.h"
 #include "sim/world/setting.h"
@@ -63,9 +65,11 @@ private:
     [[nodiscard]] bool are_equal(std::uint32_t leader, const broker::Replica& leading,
                                  std::uint32_t node, const broker::Replica& replica) const;
     [[nodiscard]] std::optional<Stuck> starved_consumer();
+    [[nodiscard]] std::optional<Stuck> stalled_group();
     [[nodiscard]] std::optional<Stuck> misinformed_broker() const;
     /// Whether the rules apply to the partition.
     [[nodiscard]] bool counts(broker::PartitionId partition) const;
+    [[nodiscard]] bool takes_messages(broker::PartitionId partition) const;
     [[nodiscard]] Time new_deadline() const;
 
     Setting setting_;
@@ -76,6 +80,7 @@ private:
     TopicLives& lives_;
     HealedCore& core_;
     Standstill& standstill_;
+    GroupProgress groups_;
     Time deadline_;
     std::optional<Time> settled_since_;
     bool awaits_notices_ = false;     // the deadline was extended for metadata to spread

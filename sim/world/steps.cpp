@@ -169,6 +169,9 @@ void Steps::credit_memory(Host& host) {
     if (checks_.raft().has_cuts()) [[unlikely]] {
         for (broker::PartitionId const partition : checks_.raft().take_cuts()) {
             setting_.declare_loss(partition);
+            if (partition.value() == setting_.config.offsets_partition) {
+                checks_.groups()->on_loss();
+            }
         }
     }
     bool const has_news = !std::ranges::all_of(node.facts(), is_routine);
@@ -387,6 +390,10 @@ void Steps::close(const Host& host, std::uint32_t id) {
     Connection& connection = setting_.network.connections().at(id);
     if (AdminChecks* const admin = checks_.admin()) {
         admin->answers.on_close(host.number, connection, *host.node());
+    }
+    if (GroupChecks* const groups = checks_.groups()) {
+        groups->on_closed(host.number, broker::ConnectionId{std::uint64_t{id} + 1},
+                          host.clock.at(setting_.now()).monotonic);
     }
     connection.known_to_broker = false;
     setting_.network.connections().close_by_broker(id);

@@ -63,6 +63,12 @@ bool TopicLives::exists(PartitionId partition) const {
     return std::binary_search(existing_.begin(), existing_.end(), partition.value());
 }
 
+std::vector<std::uint32_t> TopicLives::user_partitions() const {
+    std::vector<std::uint32_t> partitions = existing_;
+    std::erase(partitions, setting_.config.offsets_partition);
+    return partitions;
+}
+
 bool TopicLives::any_deleted() const {
     return std::any_of(partitions_.begin(), partitions_.end(),
                        [](const Partition& partition) { return partition.deleted; });

@@ -41,6 +41,8 @@ public:
         const Partition& known = partitions_[partition.value()];
         return known.deletion_demanded || known.deleted;
     }
+    /// The existing partitions, without that of the committed offsets.
+    [[nodiscard]] std::vector<std::uint32_t> user_partitions() const;
     /// Whether some broker has begun to create the topic of this partition.
     [[nodiscard]] bool is_begun(const broker::PartitionInfo& info) const;
     /// Updates which partitions exist from the facts of the host's last step.

@@ -111,16 +111,20 @@ void Workload::produce_next(std::uint32_t step) {
         return;
     }
     const std::vector<std::uint32_t>& existing = topics_.existing_partitions();
-    if (existing.empty()) {  // retry until a topic exists again
+    // The partition of the committed offsets takes no messages, and is never deleted.
+    const std::optional<std::uint32_t>& internal = setting_.config.offsets_partition;
+    auto const partitions = static_cast<std::uint32_t>(existing.size()) - (internal ? 1U : 0U);
+    if (partitions == 0) {  // retry until a topic exists again
         schedule(config.interval, step_produces, step);
         return;
     }
     --state.left;
-    auto const partitions = static_cast<std::uint32_t>(existing.size());
     // Rotate so that every producer reaches every partition, even if the numbers of producers and
     // partitions have a common divisor.
     std::uint32_t const producer = next_message_ % producers;
-    std::uint32_t const partition = existing[(next_message_ / producers + producer) % partitions];
+    std::uint32_t const place = (next_message_ / producers + producer) % partitions;
+    std::uint32_t const partition =
+        existing[internal && existing[place] >= internal ? place + 1 : place];
     ++next_message_;
     senders_.send_next(producer, partition);
     if (state.left > 0) {

@@ -309,6 +309,9 @@ void World::heal() {
     if (AdminClient* const admin = parts_.clients.admin()) {
         admin->stop();
     }
+    if (MemberSet* const members = parts_.clients.members()) {
+        members->heal();
+    }
     parts_.settlement.begin();
 }
 
@@ -368,6 +371,9 @@ void World::check_leaks() {
         if (parts_.checks.enabled() && settled && !host.disk->faults().damage.any()) {
             check_space(host, parts_.checks.truth(), config_, topics_, parts_.checks.violations());
             check_memory(host, setting_, parts_.checks.violations());
+            if (GroupChecks* const groups = parts_.checks.groups()) {
+                groups->check_log_size(host.number, *host.node());
+            }
         }
     }
 }
@@ -378,12 +384,15 @@ void World::finish() {
     parts_.clients.set_calm_since(std::nullopt);
     parts_.clients.stop();
     for (const broker::PartitionInfo& info : topics_.partitions()) {
-        if (reached_drain && parts_.checks.enabled() && parts_.standstill.is_excused(info.id)) {
+        if (reached_drain && parts_.checks.enabled() && parts_.standstill.is_excused(info.id) &&
+            info.id.value() != config_.offsets_partition) {
             drain_from_disks(setting_, parts_.checks, parts_.cluster.hosts(), info.id);
         }
     }
     for_each_replica([this](std::uint32_t node, const broker::Replica& replica) {
-        parts_.checks.on_end(scheduler_.now(), node, replica);
+        if (replica.partition().value() != config_.offsets_partition) {
+            parts_.checks.on_end(scheduler_.now(), node, replica);
+        }
     });
     parts_.checks.check_work(scheduler_.now(), config_, lives_of(parts_.cluster.hosts()));
     check_events(cluster_events(), expected_events(), parts_.checks.violations());
@@ -429,7 +438,7 @@ RunOutcome World::outcome() const {
         outcome.retries += producer->counts().retries;
     }
     outcome.progress_windows = parts_.progress.windows();
-    outcome.partitions = parts_.lives.existing_partitions().size();
+    outcome.partitions = parts_.lives.user_partitions().size();
     return outcome;
 }
 

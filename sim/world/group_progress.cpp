@@ -1,0 +1,127 @@
+// Looks at the members of each group, and not at the coordinator.
+#include "sim/world/group_progress.h"
+
+#include "sim/world/settle_budget.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <vector>
+
+namespace brokersim {
+namespace {
+
+using Members = std::vector<const Member*>;
+
+std::optional<std::string> why_unstable(const Members& members) {
+    for (const Member* const member : members) {
+        const std::string& name = member->setup().name;
+        if (member->processes().size() != 1) {
+            return fmt::format("member {} runs {} processes", name, member->processes().size());
+        }
+        const Membership& own = member->processes().front()->membership();
+        if (!own.is_settled()) {
+            return fmt::format("member {} still waits for an assignment", name);
+        }
+        const Membership& first = members.front()->processes().front()->membership();
+        if (own.generation() != first.generation()) {
+            return fmt::format("member {} is in generation {}, and member {} in generation {}",
+                               members.front()->setup().name, first.generation(), name,
+                               own.generation());
+        }
+    }
+    return std::nullopt;
+}
+
+/// Requires stable members.
+std::optional<std::string> why_unread(const Members& members, std::uint32_t partition,
+                                      std::int64_t end) {
+    const MemberSetup& any = members.front()->setup();
+    std::string const label = any.topics.label(broker::PartitionId{partition});
+    auto const owner = std::ranges::find_if(members, [&](const Member* member) {
+        return member->processes().front()->application().owned().contains(partition);
+    });
+    if (owner == members.end()) {
+        return fmt::format("no member of group {} owns {}", any.run.groups[any.config.group].name,
+                           label);
+    }
+    const std::string& name = (*owner)->setup().name;
+    const Consumer& consumer = *(*owner)->processes().front();
+    std::optional<std::int64_t> const position = consumer.fetcher().position(partition);
+    if (!position) {
+        return fmt::format("member {} owns {}, and has no offset to begin at", name, label);
+    }
+    if (*position < end) {
+        return fmt::format("member {} has read {} to offset {} of {}", name, label, *position, end);
+    }
+    if (!consumer.application().is_idle()) {
+        return fmt::format("member {} has records that it has not committed", name);
+    }
+    return std::nullopt;
+}
+
+Duration longest_batch(const MemberConfig& member) {
+    return Duration{member.handling_time.largest()} * member.poll_records;
+}
+
+}  // namespace
+
+bool GroupProgress::is_healthy(const MemberConfig& member) const {
+    Duration const commit = longest_round(setting_) + setting_.network.largest_latency() * 2;
+    return std::max(member.heartbeat_every, longest_batch(member)) + commit <
+           member.session_timeout;
+}
+
+Duration GroupProgress::bound() const {
+    // Members that the faults have left behind expire, a zombie closes, and a cooperative group
+    // needs two rebalances.
+    constexpr std::int64_t rebalances = 4;
+    Duration longest;
+    for (const MemberConfig& member : setting_.config.members) {
+        longest = std::max(
+            longest, member.max_poll_interval + member.session_timeout * 2 + member.commit_every);
+    }
+    return (longest + setting_.config.tuning.groups.initial_delay + harness_timeout(setting_)) *
+           rebalances;
+}
+
+void GroupProgress::note_positions(std::uint32_t group, const Consumer& consumer) {
+    for (std::uint32_t const partition : consumer.application().owned()) {
+        std::int64_t const position = consumer.fetcher().position(partition).value_or(0);
+        if (std::int64_t& furthest = furthest_[{group, partition}]; position > furthest) {
+            furthest = position;
+            progress_at_ = setting_.now();
+        }
+    }
+}
+
+std::optional<std::string> GroupProgress::check(const MemberSet& members,
+                                                const PartitionOffsets& ends,
+                                                Violations& violations) {
+    progress_at_ = progress_at_.value_or(setting_.now());
+    std::vector<Members> groups(setting_.config.groups.size());
+    for (const Member* const member : members.members()) {
+        groups[member->setup().config.group].push_back(member);
+        for (const std::unique_ptr<Consumer>& process : member->processes()) {
+            note_positions(member->setup().config.group, *process);
+        }
+    }
+    for (const Members& group : groups) {
+        if (!std::ranges::all_of(group, [this](const Member* member) {
+                return is_healthy(member->setup().config);
+            })) {
+            continue;
+        }
+        violations.checked(Rule::g4);
+        std::optional<std::string> why = why_unstable(group);
+        for (auto end = ends.begin(); !why && end != ends.end(); ++end) {
+            why = why_unread(group, end->first, end->second);
+        }
+        if (why) {
+            return why;
+        }
+    }
+    return std::nullopt;
+}
+
+}  // namespace brokersim

@@ -1,0 +1,44 @@
+// GroupProgress: checks G4 once the faults are over. A group of healthy members becomes stable, and
+// handles and commits every partition to its end.
+//
+// A member is healthy if its timeouts fit the cluster and its own work: a heartbeat behind a commit
+// arrives within the session, and so does the end of a batch. The bound allows each phase of a few
+// rebalances to run into its timeout, and begins anew whenever a group gets further in a partition.
+#pragma once
+
+#include "sim/oracle/invariants/violation.h"
+#include "sim/world/member_set.h"
+#include "sim/world/setting.h"
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <utility>
+
+namespace brokersim {
+
+class GroupProgress {
+public:
+    explicit GroupProgress(const Setting& setting) : setting_{setting} {}
+
+    /// Why some group is not done yet; nullopt: all are. ends: the high watermark of each partition
+    /// that can make progress.
+    [[nodiscard]] std::optional<std::string> check(const MemberSet& members,
+                                                   const PartitionOffsets& ends,
+                                                   Violations& violations);
+    /// The time by which the groups must be done, or get further. Requires a check().
+    [[nodiscard]] Time deadline() const { return progress_at_.value() + bound(); }
+
+private:
+    [[nodiscard]] bool is_healthy(const MemberConfig& member) const;
+    [[nodiscard]] Duration bound() const;
+    void note_positions(std::uint32_t group, const Consumer& consumer);
+
+    Setting setting_;
+    std::optional<Time> progress_at_;
+    /// The highest position so far, by group and partition.
+    std::map<std::pair<std::uint32_t, std::uint32_t>, std::int64_t> furthest_;
+};
+
+}  // namespace brokersim
