@@ -3,6 +3,7 @@
   kafka_python_client.py produce BROKERS TOPIC FIRST COUNT   numbered messages
   kafka_python_client.py consume BROKERS TOPIC               every message, one per line
   kafka_python_client.py group BROKERS TOPIC GROUP COUNT     the next COUNT messages of a group
+  kafka_python_client.py members BROKERS GROUP               CLIENT/HOST of each member
   kafka_python_client.py offsets BROKERS TOPIC               PARTITION EARLIEST END, by partition
   kafka_python_client.py probe BROKERS                       the version of Kafka that it takes
                                                              the broker for
@@ -10,7 +11,7 @@
 
 import sys
 
-from kafka import KafkaConsumer, KafkaProducer, TopicPartition
+from kafka import KafkaAdminClient, KafkaConsumer, KafkaProducer, TopicPartition
 
 # With a version, the client does not spend its first connection on finding one out.
 COMMON = {"api_version": (2, 5)}
@@ -59,6 +60,12 @@ def read_group(brokers, topic, group, count):
     consumer.close(autocommit=False)
 
 
+def members(brokers, group):
+    admin = KafkaAdminClient(bootstrap_servers=brokers, **COMMON)
+    for member in admin.describe_consumer_groups([group])[0].members:
+        print(member.client_id + member.client_host)
+
+
 def offsets(brokers, topic):
     consumer = KafkaConsumer(bootstrap_servers=brokers, enable_auto_commit=False, **COMMON)
     partitions = partitions_of(consumer, topic)
@@ -74,4 +81,4 @@ def probe(brokers):
 
 if __name__ == "__main__":
     {"produce": produce, "consume": consume, "group": read_group, "offsets": offsets,
-     "probe": probe}[sys.argv[1]](sys.argv[2].split(","), *sys.argv[3:])
+     "members": members, "probe": probe}[sys.argv[1]](sys.argv[2].split(","), *sys.argv[3:])
