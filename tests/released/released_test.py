@@ -6,6 +6,7 @@ it does. A promise that is given up on purpose loses its test or its sample in t
 why.
 """
 
+import contextlib
 import json
 import os
 import pathlib
@@ -13,6 +14,7 @@ import re
 import shutil
 import signal
 import socket
+import struct
 import subprocess
 import tarfile
 import time
@@ -212,29 +214,36 @@ class TestScripts(Released):
 class TestDataFolders(Released):
     """Folders of brokerd that was stopped, killed, and restarted with elections in between."""
 
-    def read_back(self, samples, name):
-        if not shutil.which("kcat"):
-            missing("kcat")
+    @contextlib.contextmanager
+    def serving(self, samples, name, *topics):
+        """Runs brokerd on a folder whose topics have two partitions in all. Yields its port."""
         with tarfile.open(samples / f"brokerd-{name}.tar.xz") as archive:
             archive.extractall(self.there)
         with socket.socket() as free:
             free.bind(("127.0.0.1", 0))
-            address = f"127.0.0.1:{free.getsockname()[1]}"
+            port = free.getsockname()[1]
         log = self.out / f"{name}.log"
         with log.open("w") as told, subprocess.Popen(
-                [BROKERD, "--id", "1", "--broker", address, "--topic", "orders:2", "--data", name],
+                [BROKERD, "--id", "1", "--broker", f"127.0.0.1:{port}", "--data", name,
+                 *(word for topic in topics for word in ("--topic", topic))],
                 cwd=self.there, stdout=told, stderr=told) as broker:
             try:
                 deadline = time.monotonic() + 30
                 while (log.read_text().count(": leads ") < 2 and broker.poll() is None
                        and time.monotonic() < deadline):
                     time.sleep(0.1)
-                read = subprocess.run(
-                    ["kcat", "-b", address, "-C", "-t", "orders", "-o", "beginning", "-e", "-q",
-                     "-f", "%p %o %s\n"], capture_output=True, text=True, timeout=60, check=False)
+                yield port
             finally:
                 broker.send_signal(signal.SIGTERM)
             assert broker.wait(timeout=30) == 0, log.read_text()
+
+    def read_back(self, samples, name):
+        if not shutil.which("kcat"):
+            missing("kcat")
+        with self.serving(samples, name, "orders:2") as port:
+            read = subprocess.run(
+                ["kcat", "-b", f"127.0.0.1:{port}", "-C", "-t", "orders", "-o", "beginning", "-e",
+                 "-q", "-f", "%p %o %s\n"], capture_output=True, text=True, timeout=60, check=False)
         return sorted(read.stdout.splitlines(), key=lambda line: int(line.split()[0]))
 
     @pytest.mark.parametrize("version, name", [("d0b4304", "clean"), ("d0b4304", "killed"),
@@ -242,6 +251,26 @@ class TestDataFolders(Released):
     def test_messages_and_offsets(self, version, name):
         recorded = (HERE / version / f"brokerd-{name}.read").read_text().splitlines()
         assert self.read_back(HERE / version, name) == recorded
+
+    @pytest.mark.parametrize("version", ["generation-1", "generation-3"])
+    def test_group(self, version):
+        """The group "readers" is resumed. The sample lists the strings that describe it."""
+        def string(text):
+            return struct.pack(">h", len(text)) + text.encode()
+
+        def describe(port):
+            request = struct.pack(">hhihi", 15, 4, 0, -1, 1) + string("readers") + b"\0"
+            with socket.create_connection(("127.0.0.1", port), timeout=30) as connection:
+                connection.sendall(struct.pack(">i", len(request)) + request)
+                with connection.makefile("rb") as reader:
+                    return reader.read(int.from_bytes(reader.read(4), "big"))
+
+        with self.serving(HERE / version, "group", "orders", "__consumer_offsets") as port:
+            deadline = time.monotonic() + 30
+            while (described := describe(port))[12:14] != b"\0\0" and time.monotonic() < deadline:
+                time.sleep(0.1)  # the coordinator is loading
+        recorded = (HERE / version / "brokerd-group.read").read_text().split()
+        assert [text for text in recorded if string(text) not in described] == []
 
 
 class TestFormats(Released):
