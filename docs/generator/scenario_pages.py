@@ -68,8 +68,9 @@ when a fault counts as effective, and how much damage a correct broker must surv
 The tables give the keys that each kind accepts besides its
 [trigger](scenario-keys.md#faultsscript):
 
-- *target*: `target` names `brokers`, `clients`, or the brokers whose `links` suffer (by default all
-  links). `brokersim scenario doc KIND` lists the forms of a target, such as `leader(orders/0)`.
+- *target*: `target` names `brokers`, `clients`, `members` of a consumer group, or the brokers whose
+  `links` suffer (by default all links). `brokersim scenario doc KIND` lists the forms of a target,
+  such as `leader(orders/0)`.
 - *keys*: `for`, `topology` (with `direction`), `only`, and the [arguments](scenario-keys.md#args)
   in `args`. An argument in bold is required.
 - *random*: the key that says how often the kind strikes in `faults.random`: `every`, or a
@@ -178,7 +179,8 @@ def faults_page(tables: Tables) -> Iterator[str]:
     undrawn = [row["name"] for row in rows if row["placement"] != "never" and not row["swarm"]]
     if undrawn:
         yield (f'`"swarm": true` in `faults` draws from all random kinds except '
-               f"{code_list(undrawn, ' and ')}. To get those, name them in `faults.random`.")
+               f"{code_list(undrawn, ' and ')}. To get those, name them in `faults.random`. "
+               "It draws the consumer faults in every run that has members.")
     groups: dict[str, list[Row]] = {}
     for row in rows:
         groups.setdefault("disk damage" if row["damage"] else row["group"], []).append(row)

@@ -106,7 +106,8 @@ json fault_json(const KindText& row) {
             {"args", rules.args},
             {"needs", needed_argument(row.kind)},
             {"damage", is_damage(row.kind)},
-            {"swarm", std::ranges::count(swarm_classes(), row.kind, &SwarmClass::kind) > 0}};
+            {"swarm", std::ranges::count(swarm_classes(), row.kind, &SwarmClass::kind) > 0 ||
+                          group_of(row.kind) == "consumer"}};
 }
 
 json all_tables() {

@@ -70,9 +70,8 @@ Scenario with_script(const Scenario& scenario, const std::vector<Element>& plan,
             Distribution::fixed(drawn.topics[topic].partitions);
     }
     if (!scenario.workload.group.empty()) {
-        Distribution& members =
-            scenario.workload.members ? *scripted.workload.members : scripted.workload.consumers;
-        members = Distribution::fixed(std::ssize(drawn.members));
+        scripted.workload.consumers = Distribution::fixed(drawn.consumers);
+        scripted.workload.members = Distribution::fixed(std::ssize(drawn.members));
         scripted.workload.groups =
             Distribution::fixed(std::max<std::int64_t>(std::ssize(drawn.groups), 1));
     }

@@ -210,9 +210,6 @@ Scenario with_fixed_draws(const Scenario& scenario, std::uint64_t seed) {
     fixed.workload.producers =
         Distribution::fixed(static_cast<std::int64_t>(config.producers.size()));
     fixed.workload.consumers = Distribution::fixed(config.consumers);
-    if (!fixed.workload.group.empty()) {
-        fixed.workload.members = Distribution::fixed(std::ssize(config.members));
-    }
     fixed.run.warm_up = Distribution::fixed(config.warm_up.nanoseconds());
     fixed.run.virtual_time = Distribution::fixed(config.virtual_time.nanoseconds());
     if (fixed.workload.steps.empty()) {

@@ -28,9 +28,15 @@ std::string default_json(const KeyRow& row) {
     return bare ? std::string{row.fallback} : quote_json(row.fallback);
 }
 
+/// A file with a key of the workload also names a group, which the keys of members need.
+constexpr std::string_view group = R"("group": "billing")";
+
 /// The members of a file that gives only this key.
 std::string only_key(const KeyRow& row, const std::string& json) {
     std::string const member = fmt::format(R"("{}": {})", row.key, json);
+    if (row.place == "workload") {
+        return fmt::format(R"("workload": {{{}, {}}})", group, member);
+    }
     std::size_t const dot = row.place.find('.');
     return dot == std::string_view::npos
                ? fmt::format(R"("{}": {{{}}})", row.place, member)
@@ -41,11 +47,13 @@ std::string only_key(const KeyRow& row, const std::string& json) {
 }  // namespace
 
 TEST_CASE("keys: the documented default is the value of an absent key", "[scenarios]") {
-    std::string const without = write_scenario(good(""));
+    std::string const plain = write_scenario(good(""));
+    std::string const grouped = write_scenario(good(fmt::format(R"("workload": {{{}}})", group)));
     for (const KeyRow& row : key_table()) {
         if (has_word(single_places, row.place) && !row.fallback.empty()) {
             INFO(row.place << "." << row.key);
-            CHECK(write_scenario(good(only_key(row, default_json(row)))) == without);
+            CHECK(write_scenario(good(only_key(row, default_json(row)))) ==
+                  (row.place == "workload" ? grouped : plain));
         }
     }
 }
@@ -76,14 +84,14 @@ TEST_CASE("keys: the documented default is the value of an absent argument", "[s
 TEST_CASE("keys: a run draws every key that allows a distribution", "[scenarios]") {
     // The simulation draws these for each message or operation, so reports do not list them.
     constexpr std::string_view per_use =
-        "latency client_latency write sync read payload record_age";
+        "latency client_latency write sync read payload record_age handling_time";
     for (const KeyRow& row : key_table()) {
         if (!has_word(single_places, row.place) || !row.distribution ||
             has_word(per_use, row.key)) {
             continue;
         }
         bool const scalar = !row.fallback.empty() && !row.fallback.starts_with('{');
-        std::string const value = scalar ? default_json(row) : write_scalar(row, 0);
+        std::string const value = scalar ? default_json(row) : write_scalar(row, row.low);
         Scenario scenario = good(only_key(row, fmt::format(R"({{"choice": [{}]}})", value)));
         if (row.key == "first_sequence") {
             scenario.cluster.strict_unknown_producer = Distribution::fixed(0);

@@ -85,13 +85,16 @@ void check_members(Meaning& m) {
     }
     if (m.good({"/run/virtual_time"}) && workload.join_after.smallest() > 0 &&
         workload.join_after.smallest() >= m.scenario.run.virtual_time.largest()) {
-        m.error("/workload/join_after", "SCN205",
-                "no member starts before the end of the run phase", "", "/run/virtual_time");
+        m.findings.warn(m.span("/workload/join_after"), "/workload/join_after", "SCN109",
+                        "no member starts before the end of the run phase",
+                        "lower it, or raise run.virtual_time");
     }
 }
 
 void check_fault(Meaning& m, FaultKind kind, const Element& arguments, const std::string& at) {
-    if (group_of(kind) == "consumer" && m.good({at}) && need_members(m, name_of(kind), at) &&
+    // The check of a written target reports a missing group, too.
+    bool const is_unaimed = group_of(kind) == "consumer" && !m.written(at, "target");
+    if (is_unaimed && m.good({at}) && need_members(m, name_of(kind), at) &&
         !arguments.consumer_group.empty()) {
         check_group(m, arguments.consumer_group, 0, at + "/args/group");
     }

@@ -117,6 +117,9 @@ std::string special_value(const KeyRow& row) {
     if (place == "faults.script[]" && key == "do") {
         return enumeration({fault_kind_names.begin(), fault_kind_names.end()});
     }
+    if (place == "workload" && key == "group") {
+        return R"({"type": "string", "pattern": "^[A-Za-z0-9._-]{1,190}$"})";
+    }
     if (place == "when" && key == "event") {
         return any_event();
     }

@@ -100,7 +100,7 @@ constexpr std::array table = {
     CodeRow{"SCN208", "a value without effect",
             "idempotent is only effective with acks=all. first_sequence is only effective if "
             "strict_unknown_producer is false: otherwise the broker accepts an unknown producer "
-            "only from sequence number 0.",
+            "only from sequence number 0. The keys of members need workload.group.",
             "", ""},
     CodeRow{"SCN209", "no_lost_acks, but no message is acknowledged",
             "With acks=0 the broker acknowledges no message.", "", ""},
@@ -180,8 +180,7 @@ constexpr std::array table = {
     CodeRow{"SCN234", "a consumer group that is unknown, or that some run lacks",
             "workload.group names the first group; further ones get -2, -3 and so on. A fault, "
             "target or event of a group needs a member in every run.",
-            R"x("workload": {"group": "billing"} ... "target": "coordinator(biling)")x",
-            R"x("workload": {"group": "billing"} ... "target": "coordinator(billing)")x"},
+            R"x("target": "coordinator(biling)")x", R"x("target": "coordinator(billing)")x"},
 };
 
 }  // namespace
