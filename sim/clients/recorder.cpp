@@ -26,15 +26,19 @@ Recorder::Recorder(std::uint64_t run_id, const broker::Topics& topics, std::uint
 
 reports::ValueId Recorder::value_read(broker::ByteSpan value) {
     std::optional<MessageIdentity> const identity = read_payload(value);
-    if (!identity) {
-        return history_.names.value(
-            fmt::format("unreadable {:016x} of {} bytes", broker::hash_bytes(value), value.size()));
+    return identity ? message(*identity) : unreadable(broker::hash_bytes(value), value.size());
+}
+
+reports::ValueId Recorder::message(const MessageIdentity& identity) {
+    if (identity.run == run_id_) {
+        return history_.names.value(run_, identity.client, identity.sequence);
     }
-    if (identity->run == run_id_) {
-        return history_.names.value(run_, identity->client, identity->sequence);
-    }
-    reports::RunId const run = history_.names.run(fmt::format("{:016x}", identity->run));
-    return history_.names.value(run, identity->client, identity->sequence);
+    reports::RunId const run = history_.names.run(fmt::format("{:016x}", identity.run));
+    return history_.names.value(run, identity.client, identity.sequence);
+}
+
+reports::ValueId Recorder::unreadable(std::uint64_t hash, std::size_t size_bytes) {
+    return history_.names.value(fmt::format("unreadable {:016x} of {} bytes", hash, size_bytes));
 }
 
 }  // namespace brokersim

@@ -41,6 +41,9 @@ public:
     }
     /// The id of a value that was read: this run's message, another run's, or unknown bytes.
     reports::ValueId value_read(broker::ByteSpan value);
+    /// The two cases of value_read(), for a reader in another process.
+    reports::ValueId message(const MessageIdentity& identity);
+    reports::ValueId unreadable(std::uint64_t hash, std::size_t size_bytes);
 
 private:
     std::uint64_t run_id_;

@@ -1,8 +1,7 @@
 // A blocking socket with timeouts.
 #include "sim/live/broker_socket.h"
 
-#include "broker_core/base/bytes.h"
-
+#include <algorithm>
 #include <array>
 #include <netdb.h>
 #include <string>
@@ -12,6 +11,17 @@
 #include <utility>
 
 namespace brokersim {
+namespace {
+
+// An ApiVersions request: length 10, key 18, version 0, correlation id 1, empty client id.
+constexpr std::array<unsigned char, 14> api_versions{0, 0, 0, 10, 0, 18, 0, 0, 0, 0, 0, 1, 0, 0};
+
+bool send_all(int socket, broker::ByteSpan bytes) {
+    return socket >= 0 &&
+           ::send(socket, bytes.data(), bytes.size(), MSG_NOSIGNAL) == std::ssize(bytes);
+}
+
+}  // namespace
 
 BrokerSocket::BrokerSocket(const BrokerAddress& broker) {
     addrinfo wanted{};
@@ -41,10 +51,7 @@ BrokerSocket::~BrokerSocket() {
 }
 
 bool BrokerSocket::ask() const {
-    // An ApiVersions request: length 10, key 18, version 0, correlation id 1, empty client id.
-    constexpr std::array<unsigned char, 14> request{0, 0, 0, 10, 0, 18, 0, 0, 0, 0, 0, 1, 0, 0};
-    return is_connected() &&
-           ::send(socket_, request.data(), request.size(), MSG_NOSIGNAL) == std::ssize(request);
+    return send_all(socket_, std::as_bytes(std::span{api_versions}));
 }
 
 bool BrokerSocket::has_answer() const {
@@ -53,13 +60,20 @@ bool BrokerSocket::has_answer() const {
 }
 
 bool BrokerSocket::answers() const {
-    std::array<std::byte, 4096> response{};
+    return !exchange(std::as_bytes(std::span{api_versions})).empty();
+}
+
+broker::Bytes BrokerSocket::exchange(broker::ByteSpan request) const {
+    constexpr std::size_t response_max = 1U << 20U;
     auto const receive = [&](std::size_t size) {
-        return size <= response.size() &&
-               std::cmp_equal(::recv(socket_, response.data(), size, MSG_WAITALL), size);
+        broker::Bytes bytes(std::min(size, response_max));
+        return std::cmp_equal(::recv(socket_, bytes.data(), bytes.size(), MSG_WAITALL), size)
+                   ? bytes
+                   : broker::Bytes{};
     };
-    return ask() && receive(sizeof(std::uint32_t)) &&
-           receive(broker::load_be<std::uint32_t>(response.data()));
+    broker::Bytes const length =
+        send_all(socket_, request) ? receive(sizeof(std::uint32_t)) : broker::Bytes{};
+    return length.empty() ? length : receive(broker::load_be<std::uint32_t>(length.data()));
 }
 
 }  // namespace brokersim

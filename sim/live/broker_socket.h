@@ -1,11 +1,13 @@
-// BrokerSocket: a raw connection that tests whether a broker of an existing cluster responds.
+// BrokerSocket: a raw connection to a broker, to test whether it responds, or to send a request
+// that librdkafka does not offer.
 #pragma once
 
+#include "broker_core/base/bytes.h"
 #include "sim/live/broker_commands.h"
 
 namespace brokersim {
 
-/// The constructor and answers() may block for two seconds.
+/// The constructor, answers() and exchange() may block for two seconds.
 class BrokerSocket {
 public:
     explicit BrokerSocket(const BrokerAddress& broker);
@@ -21,6 +23,8 @@ public:
     /// without blocking.
     bool ask() const;
     [[nodiscard]] bool has_answer() const;
+    /// Sends a request frame. Returns the response without its length; empty if none came in time.
+    [[nodiscard]] broker::Bytes exchange(broker::ByteSpan request) const;
 
 private:
     int socket_ = -1;

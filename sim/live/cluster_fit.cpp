@@ -39,6 +39,11 @@ void fit_to_topic(RunConfig& config, const std::string& name, std::uint32_t part
 void fit_to_cluster(RunConfig& config, const ClusterShape& cluster) {
     std::uint32_t const brokers = cluster.brokers;
     config.brokers = brokers;
+    if (config.offsets_partition) {  // the cluster has a topic of its own for offsets
+        std::erase_if(config.topics, [](const broker::TopicConfig& topic) {
+            return topic.name == offsets_topic_name;
+        });
+    }
     // Mix the time into the run id: topics of an earlier run with this seed may still exist.
     auto const now = std::chrono::system_clock::now().time_since_epoch().count();
     config.run_id = broker::fold64(config.run_id, static_cast<std::uint64_t>(now));

@@ -42,7 +42,7 @@ void EarlierRounds::add(const RunConfig& round, FinalLogs logs) {
 bool EarlierRounds::wrote(broker::ByteSpan value) const {
     std::optional<MessageIdentity> const identity =
         producers_.empty() ? std::nullopt : read_payload(value);
-    return identity && producers_.contains(identity->run);
+    return identity && wrote(*identity);
 }
 
 bool EarlierRounds::is_idempotent(const MessageIdentity& message) const {

@@ -36,6 +36,9 @@ public:
     }
     void add(const RunConfig& round, FinalLogs logs);
     [[nodiscard]] bool wrote(broker::ByteSpan value) const;
+    [[nodiscard]] bool wrote(const MessageIdentity& message) const {
+        return producers_.contains(message.run);
+    }
     /// Reports records of earlier rounds that are no longer at their offsets (B2), unless the log
     /// start has passed them. Also reports new copies (B4), if they are in another partition or
     /// from an idempotent producer.

@@ -50,6 +50,12 @@ void on_error(rd_kafka_t* client, int code, const char* reason, void* opaque) {
     }
 }
 
+void on_rebalance(rd_kafka_t* client, rd_kafka_resp_err_t what,
+                  rd_kafka_topic_partition_list_t* list, void* opaque) {
+    (void)client;
+    static_cast<KafkaReports*>(opaque)->rebalanced(what, *list);
+}
+
 void stay_silent(const rd_kafka_t* client, int level, const char* facility, const char* text) {
     (void)client;
     (void)level;
@@ -90,6 +96,7 @@ KafkaClient connect_kafka(rd_kafka_type_t type, const std::string& brokers, cons
         rd_kafka_conf_set_dr_msg_cb(conf, on_delivery);
         rd_kafka_conf_set_stats_cb(conf, on_statistics);
         rd_kafka_conf_set_error_cb(conf, on_error);
+        rd_kafka_conf_set_rebalance_cb(conf, on_rebalance);
         rd_kafka_conf_set_opaque(conf, reports);
     }
     KafkaClient client{rd_kafka_new(type, conf, why.data(), why.size())};

@@ -27,7 +27,7 @@ using KafkaMessage = std::unique_ptr<rd_kafka_message_t, KafkaClose>;
 
 using KafkaSettings = std::vector<std::pair<const char*, std::string>>;
 
-/// Receives librdkafka's callbacks, during rd_kafka_poll().
+/// Receives librdkafka's callbacks, while the client is polled.
 class KafkaReports {
 public:
     KafkaReports() = default;
@@ -40,6 +40,11 @@ public:
     virtual void counted(const ProducerStatistics& statistics) { (void)statistics; }
     /// A connection failed for this reason; the client reconnects by itself.
     virtual void troubled(const char* why) { (void)why; }
+    /// The rebalance callback of a group member, which must change the client's assignment.
+    virtual void rebalanced(rd_kafka_resp_err_t what, const rd_kafka_topic_partition_list_t& list) {
+        (void)what;
+        (void)list;
+    }
 };
 
 /// brokers: HOST:PORT, separated by commas. name: its client id. Throws LiveError if librdkafka

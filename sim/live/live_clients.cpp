@@ -328,6 +328,7 @@ LiveClients::LiveClients(const Setting& setting, const KafkaBrokers& brokers, Pr
         consumers_.push_back(
             std::make_unique<LiveConsumer>(setting, brokers.addresses, client++, observations));
     }
+    client += static_cast<std::uint32_t>(config.members.size());
     constexpr std::int64_t settling_bytes = 64;
     producers_.push_back(std::make_unique<LiveProducer>(setting, producers_count(), settling(),
                                                         Distribution::fixed(settling_bytes),

@@ -153,6 +153,7 @@ private:
                 command_.cluster, source_.brokers, source_.commands,
                 std::chrono::nanoseconds{command_.recovery_wait_ns.value_or(0)}, setting.trace);
             stage.watch_addresses = command_.cluster;
+            stage.listed = source_.brokers;
             stage.is_own = false;
             stage.limit = SendLimit{command_.rate};
             for (const BrokerAddress& broker : source_.brokers) {
@@ -220,6 +221,9 @@ private:
         } catch (const LiveError&) {
             say(makes_topics ? staying_text(plan) : "");
             throw;
+        }
+        for (const std::string& group : played.staying_groups) {
+            say(fmt::format("brokersim: group {} stays on the cluster\n", group));
         }
         if (!command_.topic.empty()) {
             source_.earlier.add(plan.config, std::move(played.logs));

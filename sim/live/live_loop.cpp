@@ -146,6 +146,9 @@ void LiveLoop::poll_clients() {
         note_paused_replicas();
     }
     parts_.clients.work();
+    parts_.groups.look();
+    parts_.members.work();
+    parts_.group_admin.work();
     for (std::uint32_t const element : parts_.network.links().take_effective()) {
         parts_.faults.mark_effective(element);
     }

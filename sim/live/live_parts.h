@@ -5,6 +5,7 @@
 #include "sim/live/live_clients.h"
 #include "sim/live/live_cluster.h"
 #include "sim/live/live_machines.h"
+#include "sim/live/live_members.h"
 #include "sim/live/live_processes.h"
 #include "sim/live/live_run.h"
 #include "sim/live/live_topics.h"
@@ -44,11 +45,18 @@ struct LiveParts {
                   stage.proxies.get(),
                   announcements,
                   observations},
+          groups{setting, stage},
+          group_admin{setting, groups, observations, faults},
+          members{setting,       stage.brokers->addresses(),
+                  groups,        group_admin,
+                  round.earlier, observations,
+                  announcements},
           faults{config.plan,
                  config.limits,
                  config.seed,
                  FaultReach{cluster, processes, machines, no_disks, no_drills, administrator,
-                            administrator, clients, network, scheduler},
+                            administrator, clients, network, scheduler,
+                            config.members.empty() ? nullptr : &members},
                  trace,
                  [this](std::string_view event, std::uint32_t host, std::string_view fault) {
                      announcements.tell(event, host, 1, fault);
@@ -74,6 +82,9 @@ struct LiveParts {
     LiveProcesses processes;
     LiveMachines machines;
     LiveClients clients;
+    LiveGroups groups;
+    LiveGroupAdmin group_admin;
+    LiveMembers members;
     FaultEngine faults;
     Workload workload;
     Announcements announcements;

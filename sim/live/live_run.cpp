@@ -62,7 +62,11 @@ public:
             parts_.processes.stop_all();
             loop_.wait_for(stop_timeout, [this] { return parts_.cluster.all_down(); });
         }
-        return judge();
+        LiveOutcome outcome = judge();
+        if (!parts_.stage.is_own) {
+            outcome.staying_groups = parts_.groups.delete_all();
+        }
+        return outcome;
     }
     std::string take_timeline() { return timeline_.take(); }
 
@@ -105,19 +109,34 @@ private:
                                         duration_text(start_timeout))};
         }
         loop_.watch_for_vanishing();
+        form_groups(start_timeout);
         changes_in_warm_up_ = parts_.cluster.leader_changes();
+    }
+
+    void form_groups(Duration timeout) {
+        parts_.groups.begin_watching();
+        if (!loop_.wait_for(timeout, [this] { return !parts_.groups.uncoordinated(); })) {
+            throw LiveError{ExitCode::environment,
+                            fmt::format("group {} has no coordinator {} after the start",
+                                        parts_.groups.name_of(*parts_.groups.uncoordinated()),
+                                        duration_text(timeout))};
+        }
+        parts_.members.start_early();
+        // A group that does not form is reported at the end, as one that has not read.
+        loop_.wait_for(round_.timeout(), [this] { return parts_.members.have_joined(); });
     }
 
     void run() {
         enter(Phase::run, "run");
         parts_.faults.begin(parts_.scheduler.now());
         parts_.workload.begin();
+        parts_.members.begin();
         // End the phase early once the workload and the faults are done: more time would show
         // nothing.
         loop_.wait_for(parts_.config.virtual_time, [this] {
             return parts_.cluster.has_any_vanished() ||
                    (parts_.workload.is_done() && parts_.faults.is_done() &&
-                    !parts_.clients.has_unanswered());
+                    !parts_.clients.has_unanswered() && !parts_.members.has_pending_starts());
         });
         // Real brokers take longer to start than simulated ones.
         Duration const timeout = round_.timeout() * parts_.config.brokers;
@@ -139,8 +158,13 @@ private:
             parts_.stage.proxies->end_delays();
         }
         parts_.processes.allow_restarts();
+        parts_.members.heal();
         std::optional<Stuck> const stuck = settling_.settle();
         has_recovered_ = !stuck;
+        report(stuck);
+    }
+
+    void report(const std::optional<Stuck>& stuck) {
         if (parts_.stage.is_own) {
             stuck_ = stuck;
         } else if (stuck) {  // not a failure: an existing cluster may take any time to recover
@@ -172,6 +196,11 @@ private:
             inconclusive_reasons_.push_back(fmt::format("the final read did not end within {}{}",
                                                         duration_text(timeout), wait_hint));
         }
+        logs_ = last.logs();
+        if (has_recovered_) {
+            report(settling_.await_groups(logs_));
+        }
+        settling_.end_members();
         loop_.stop_watching();
         if (!loop_.wait_for(LiveRound::default_timeout,
                             [this] { return parts_.observations.is_current(); })) {
@@ -180,7 +209,6 @@ private:
         parts_.observations.record();
         last.record(parts_.recorder);
         drained_ = last.is_complete();
-        logs_ = last.logs();
     }
 
     LiveOutcome judge() {

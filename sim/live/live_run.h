@@ -4,6 +4,7 @@
 // clients are real. The scheduler holds the pending work, and follows this machine's clock.
 #pragma once
 
+#include "sim/live/broker_commands.h"
 #include "sim/live/earlier_rounds.h"
 #include "sim/live/playable.h"
 #include "sim/live/send_limit.h"
@@ -30,6 +31,7 @@ struct LiveStage {
     std::vector<std::int32_t> ids;     // the cluster's broker ids of n1, n2, ..
     std::vector<std::uint16_t> ports;  // the local brokers' own client ports, bypassing the proxies
     std::vector<std::string> each_address;  // HOST:PORT of each broker of an existing cluster
+    std::vector<BrokerAddress> listed;      // the same brokers, as that cluster lists them
     /// This program has configured and started the brokers, and stops them at the end.
     bool is_own = true;
     SendLimit limit{UINT64_MAX};
@@ -58,8 +60,9 @@ struct LiveOutcome {
     FinalLogs logs;
     /// Whether a leader changed, if the scenario is about a failover.
     std::optional<bool> had_failover;
-    bool has_recovered = true;  // the cluster recovered in time after the faults
-    bool has_vanished = false;  // a partition has vanished from the cluster
+    bool has_recovered = true;                // the cluster recovered in time after the faults
+    bool has_vanished = false;                // a partition has vanished from the cluster
+    std::vector<std::string> staying_groups;  // that an existing cluster has not deleted
 };
 
 /// Plays the round and judges it. Throws LiveError if it cannot be played.

@@ -7,6 +7,14 @@
 #include <array>
 
 namespace brokersim {
+namespace {
+
+template <class Item>
+std::vector<Item> copy_of(std::span<const Item> items) {
+    return {items.begin(), items.end()};
+}
+
+}  // namespace
 
 using reports::OpType;
 
@@ -80,6 +88,33 @@ void Observations::happened(const LiveEvent& event) {
             seen_.push_back(Seen{Kind::restart, event.node, 0, event.time_ns});
             return;
     }
+}
+
+void Observations::of_group(std::int64_t time_ns, reports::ProcessId process,
+                            const reports::GroupOp& op) {
+    defer([time_ns, process, copy = op, keys = copy_of(op.keys), offsets = copy_of(op.offsets),
+           records = copy_of(op.records)](reports::History& history) mutable {
+        copy.keys = keys;
+        copy.offsets = offsets;
+        copy.records = records;
+        history.group_op(time_ns, process, copy);
+    });
+}
+
+void Observations::polled(std::int64_t time_ns, reports::ProcessId process,
+                          const reports::PollPart& part) {
+    defer([time_ns, process, copy = part, records = copy_of(part.records),
+           corrupt = copy_of(part.corrupt)](reports::History& history) mutable {
+        copy.records = records;
+        copy.corrupt = corrupt;
+        history.poll_done(time_ns, process, OpType::ok, {&copy, 1});
+    });
+}
+
+void Observations::defer(std::function<void(reports::History&)> write) {
+    seen_.push_back(
+        Seen{.kind = Kind::deferred, .sequence = static_cast<std::uint32_t>(deferred_.size())});
+    deferred_.push_back(std::move(write));
 }
 
 void Observations::on_leader(const LiveEvent& event) {
@@ -187,6 +222,9 @@ void Observations::record(const Seen& seen) const {
         case Kind::leader:
             history.leader(seen.time_ns, key, seen.client, reports::absent);
             return;
+        case Kind::deferred:
+            deferred_[seen.sequence](history);
+            return;
         case Kind::withdrawn:
             return;
     }
@@ -197,6 +235,7 @@ void Observations::record() {
         record(seen);
     }
     seen_.clear();
+    deferred_.clear();
 }
 
 }  // namespace brokersim

@@ -8,6 +8,7 @@
 #include "sim/live/resend_bounds.h"
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
 #include <utility>
@@ -42,6 +43,9 @@ public:
     /// Records that the consumer restarted at the log start.
     void sought(std::int64_t time_ns, std::uint32_t client, std::uint32_t partition);
     void happened(const LiveEvent& event);
+    /// Record an op of a member or an administrator of a group. They copy its lists.
+    void of_group(std::int64_t time_ns, reports::ProcessId process, const reports::GroupOp& op);
+    void polled(std::int64_t time_ns, reports::ProcessId process, const reports::PollPart& part);
 
     /// Whether every producer has reported statistics that include all of its deliveries.
     [[nodiscard]] bool is_current() const;
@@ -62,7 +66,8 @@ private:
         crash,
         restart,
         leader,
-        withdrawn
+        withdrawn,
+        deferred
     };
     struct Seen {
         Kind kind;
@@ -71,7 +76,7 @@ private:
         std::int64_t time_ns = 0;
         std::int64_t offset = reports::absent;
         reports::ValueId value = reports::no_value;
-        std::uint32_t sequence = 0;  // for `sent` and `done`: the message's number
+        std::uint32_t sequence = 0;  // sent, done: the message's number; deferred: its index
     };
     struct Producer {
         reports::Acks acks;
@@ -86,6 +91,8 @@ private:
         std::map<std::uint32_t, std::size_t> deposed;
     };
 
+    /// Keeps the place of an op that `write` adds to the history.
+    void defer(std::function<void(reports::History&)> write);
     void on_acks1_ack(std::int64_t time_ns, std::uint32_t partition, std::uint32_t node);
     void on_leader(const LiveEvent& event);
     void on_crash(const LiveEvent& event);
@@ -95,6 +102,7 @@ private:
     Recorder& recorder_;
     const EarlierRounds& earlier_;
     std::vector<Seen> seen_;
+    std::vector<std::function<void(reports::History&)>> deferred_;
     std::vector<Producer> producers_;
     std::map<std::uint32_t, Leadership> leaderships_;  // by partition
 };

@@ -2,8 +2,10 @@
 #include "sim/live/playable.h"
 
 #include "broker_core/base/probes.h"
+#include "broker_core/posix/topic_flag.h"
 #include "faults/kinds.h"
 #include "scenarios/src/format/properties.h"
+#include "sim/live/live_group_admin.h"
 
 #include <fmt/core.h>
 
@@ -29,9 +31,9 @@ constexpr std::array with_proxies = {
 constexpr std::array with_reassignments = {FaultKind::add_voter, FaultKind::remove_voter,
                                            FaultKind::replace_voter, FaultKind::joint_change};
 /// The events, besides probes, that a live run can observe.
-constexpr std::array<std::string_view, 7> visible_events = {
-    "node_up",     "node_down", "node_recovered",  "fault_started",
-    "fault_ended", "step_done", "producer_expired"};
+constexpr std::array<std::string_view, 10> visible_events = {
+    "node_up",   "node_down",        "node_recovered", "fault_started",   "fault_ended",
+    "step_done", "producer_expired", "member_joining", "member_assigned", "offsets_committed"};
 
 /// Probes that clients can observe too, as long as the trigger names no particular broker.
 constexpr std::array<std::string_view, 2> answers = {"ack_sent", "ack_all_sent"};
@@ -66,7 +68,7 @@ bool is_seen_role(TargetKind target) {
 
 /// Why a fault of this kind cannot be played; empty: it can.
 std::string_view why_impossible(FaultKind kind, LivePlace place) {
-    if (contains(everywhere, kind)) {
+    if (contains(everywhere, kind) || group_of(kind) == "consumer") {
         return "";
     }
     if (contains(with_proxies, kind) || contains(with_reassignments, kind)) {
@@ -99,6 +101,47 @@ std::optional<Obstacle> obstacle_of(const Element& element, LivePlace place) {
     return std::nullopt;
 }
 
+bool names_offsets(std::string_view text) {
+    return text.find(fmt::format("{}/0", offsets_topic_name)) != std::string_view::npos;
+}
+
+bool names_offsets(const std::optional<Target>& target) {
+    return target && names_offsets(target->text);
+}
+
+/// Whether the fault needs to know more about the partition of offsets than its leader.
+bool needs_offsets(const Element& element) {
+    auto const in_group = [](const std::vector<Target>& targets) {
+        return std::ranges::any_of(targets,
+                                   [](const Target& one) { return names_offsets(one.text); });
+    };
+    return names_offsets(element.target.text) || names_offsets(element.partition_text) ||
+           names_offsets(element.trigger.target) || std::ranges::any_of(element.groups, in_group) ||
+           (is_administration(element.kind) && element.target.kind == TargetKind::coordinator);
+}
+
+constexpr std::string_view hidden_offsets =
+    "a live run sees no partition of offsets, only coordinator(GROUP)";
+
+/// The obstacles that only a run with members has.
+std::optional<Obstacle> group_obstacle_of(const Element& element, const RunConfig& config) {
+    std::string const what = fmt::format("fault \"{}\" ({})", element.id, name_of(element.kind));
+    if (needs_offsets(element)) {
+        return Obstacle{"offsets_topic", fmt::format("{}: {}", what, hidden_offsets)};
+    }
+    if (element.phase == MemberPhase::syncing || element.part == StallPart::sync) {
+        return Obstacle{"sync", what + ": librdkafka neither shows nor holds back its SyncGroup"};
+    }
+    if (element.group_action != GroupAction::any && !LiveGroupAdmin::can(element.group_action)) {
+        return Obstacle{"group_admin",
+                        what + ": a live run only lists, describes, deletes and sets offsets"};
+    }
+    if (element.kind == FaultKind::member_resubscribe && config.topics.size() < 2) {
+        return Obstacle{"member_resubscribe", what + ": a real member needs two topics for that"};
+    }
+    return std::nullopt;
+}
+
 bool loses_power(CrashKind kind) {
     return kind == CrashKind::power || kind == CrashKind::serve_then_power;
 }
@@ -118,7 +161,10 @@ public:
     void take_plan() {
         std::vector<Element>& plan = adapted_.config.plan;
         std::size_t const erased = std::erase_if(plan, [this](const Element& element) {
-            std::optional<Obstacle> const obstacle = obstacle_of(element, place_);
+            std::optional<Obstacle> obstacle = obstacle_of(element, place_);
+            if (!obstacle && !adapted_.config.members.empty()) {
+                obstacle = group_obstacle_of(element, adapted_.config);
+            }
             if (obstacle) {
                 meet(*obstacle);
             }
@@ -137,11 +183,33 @@ public:
             }
         }
     }
+    /// Hides the offsets topic from the run, which must neither write nor read it.
+    void take_groups() {
+        RunConfig& config = adapted_.config;
+        if (!std::exchange(config.offsets_partition, std::nullopt)) {
+            return;
+        }
+        if (place_ == LivePlace::local) {
+            auto const topic =
+                std::ranges::find(config.topics, offsets_topic_name, &broker::TopicConfig::name);
+            flag("--topic", broker::posix::topic_text(*topic));
+            config.topics.erase(topic);
+        }
+        for (StepConfig& step : config.steps) {
+            if (names_offsets(step.trigger.target)) {
+                meet({"offsets_topic", fmt::format("step \"{}\": {}", step.id, hidden_offsets)});
+                step.trigger.target.reset();
+            }
+            step.via.reset();
+        }
+        if (std::ranges::count(config.members, MemberClient::java, &MemberConfig::client) > 0) {
+            note(
+                "members run librdkafka; member_client only decides when they commit "
+                "automatically");
+        }
+    }
     void take_topics() {
         const broker::BrokerTuning& usual = adapted_.config.tuning.broker;
-        // Drop the topics that an administrator would create during the run.
-        std::erase_if(adapted_.config.topics,
-                      [](const broker::TopicConfig& topic) { return topic.created_later; });
         for (broker::TopicConfig& topic : adapted_.config.topics) {
             if (topic.retention_bytes == 0) {
                 topic.retention_bytes = usual.retention_bytes;
@@ -245,6 +313,13 @@ private:
                             "outside shows what the disk does",
                             element.id));
         }
+        if (element.kind == FaultKind::group_admin) {
+            broker::Random random{adapted_.config.seed, element.id, 0};
+            while (!LiveGroupAdmin::can(element.group_action)) {
+                element.group_action = static_cast<GroupAction>(
+                    random.below(static_cast<std::uint64_t>(GroupAction::wrong_join)));
+            }
+        }
         if (element.asks_early) {
             note(
                 fmt::format("fault \"{}\" asks as soon as a broker leads: nothing outside shows "
@@ -268,6 +343,9 @@ Adapted adapt_to_machines(const Scenario& scenario, RunConfig config, LivePlace 
                           const std::vector<std::string>& without) {
     Adapted adapted{std::move(config), {}, {}, {}};
     Adapter adapter{adapted, place, without};
+    std::erase_if(adapted.config.topics,  // an administrator would create these during the run
+                  [](const broker::TopicConfig& topic) { return topic.created_later; });
+    adapter.take_groups();
     adapter.take_plan();
     adapter.take_steps();
     adapter.take_topics();

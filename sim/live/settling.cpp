@@ -83,6 +83,28 @@ std::optional<Stuck> Settling::write_everywhere(Duration timeout) {
                  "a fresh acks=all message was not acknowledged within " + duration_text(timeout)};
 }
 
+std::optional<Stuck> Settling::await_groups(const FinalLogs& logs) {
+    // A rebalance may wait for a dead member's session, and then for the rebalance timeout.
+    Duration rebalance;
+    for (const MemberConfig& member : parts_.config.members) {
+        rebalance = std::max(rebalance, member.session_timeout + member.max_poll_interval);
+    }
+    Duration const timeout = round_.timeout() + rebalance;
+    if (loop_.wait_for(timeout, [&] { return parts_.members.why_behind(logs).empty(); })) {
+        return std::nullopt;
+    }
+    return Stuck{"G4", fmt::format("{} after the final read, {}", duration_text(timeout),
+                                   parts_.members.why_behind(logs))};
+}
+
+void Settling::end_members() {
+    parts_.members.dismiss();
+    loop_.wait_for(last_chance, [this] {
+        return !parts_.members.has_processes() && !parts_.group_admin.is_busy();
+    });
+    parts_.members.end();
+}
+
 void Settling::give_up() {
     loop_.wait_for(last_chance, [this] {
         parts_.clients.give_up();

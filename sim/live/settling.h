@@ -1,4 +1,4 @@
-// Settling: waits after the faults until the cluster has recovered, and stops the producers.
+// Settling: waits after the faults until the cluster has recovered, and stops the clients.
 #pragma once
 
 #include "sim/live/live_loop.h"
@@ -21,6 +21,10 @@ public:
     /// Whether the partition has acknowledged a fresh acks=all message, or has too few voters to
     /// accept one. Until then its high watermark may still be below acknowledged messages.
     [[nodiscard]] bool is_settled(std::uint32_t partition) const;
+    /// Waits until every group has finished the records of the final read.
+    std::optional<Stuck> await_groups(const FinalLogs& logs);
+    /// Lets all members leave, and kills those that take too long.
+    void end_members();
 
 private:
     std::optional<Stuck> await_recovery();

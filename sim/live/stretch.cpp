@@ -2,6 +2,7 @@
 #include "sim/live/stretch.h"
 
 #include <algorithm>
+#include <cmath>
 #include <optional>
 
 namespace brokersim {
@@ -47,6 +48,11 @@ void stretch(RunConfig& config, double factor) {
     }
     for (ProducerConfig& producer : config.producers) {
         multiply.all(producer.request_timeout, producer.ack_timeout, producer.delivery_timeout);
+    }
+    for (MemberConfig& member : config.members) {
+        multiply.all(member.session_timeout, member.heartbeat_every, member.max_poll_interval,
+                     member.commit_every, member.join_after);
+        member.handling_time = member.handling_time.times(std::llround(factor));
     }
     for (broker::TopicConfig& topic : config.topics) {
         multiply(topic.retention_time);

@@ -20,6 +20,15 @@ Adapted adapted(const std::string& script, LivePlace place,
     return adapt_to_machines(scenario, draw_run(scenario, 1), place, without);
 }
 
+Adapted adapted_group(const std::string& fault, LivePlace place) {
+    std::string const text =
+        R"({"format": 1, "name": "played", "why": "A test.", "extends": "base-three-brokers.json",)"
+        R"("workload": {"group": "billing"}, "faults": {"script": [{"id": "it", "at": "1s", )" +
+        fault + "}]}}";
+    Scenario const scenario = test::written_scenario("played", text);
+    return adapt_to_machines(scenario, draw_run(scenario, 1), place, {});
+}
+
 std::vector<std::string> words_of(const Adapted& plan) {
     std::vector<std::string> words;
     for (const Obstacle& obstacle : plan.obstacles) {
@@ -139,4 +148,32 @@ TEST_CASE("brokerd accepts any first sequence only if the scenario says so") {
 }
 
 }  // namespace
+TEST_CASE("live: local brokers get the offsets topic, and the run does not see it", "[live]") {
+    Adapted const plan = adapted_group(
+        R"j("do": "crash", "target": "coordinator(billing)", "args": {"kind": "process"})j",
+        LivePlace::local);
+
+    CHECK(plan.obstacles.empty());
+    REQUIRE(plan.config.topics.size() == 1);
+    CHECK(plan.config.topics.front().name == "orders");
+    CHECK(std::ranges::any_of(plan.flags, [](const std::string& flag) {
+        return flag.starts_with("__consumer_offsets:1:3");
+    }));
+}
+
+TEST_CASE("live: faults of groups that real members cannot play are refused", "[live]") {
+    auto const [fault, word] = GENERATE(table<const char*, std::string>({
+        {R"j("do": "group_admin", "args": {"action": "wrong_join"})j", "group_admin"},
+        {R"j("do": "member_stall", "target": "member(billing)", "args": {"part": "sync"})j",
+         "sync"},
+        {R"j("do": "member_crash", "target": "member(billing)", "args": {"phase": "syncing"})j",
+         "sync"},
+        {R"j("do": "member_resubscribe", "target": "member(billing)")j", "member_resubscribe"},
+        {R"j("do": "pause", "target": "follower(__consumer_offsets/0)")j", "offsets_topic"},
+        {R"j("do": "remove_voter", "target": "coordinator(billing)")j", "offsets_topic"},
+    }));
+
+    CHECK(words_of(adapted_group(fault, LivePlace::local)) == std::vector{word});
+}
+
 }  // namespace brokersim

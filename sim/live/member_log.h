@@ -1,0 +1,63 @@
+// MemberLog: turns the reports of one instance of a member into ops of the history, and keeps the
+// state that they imply.
+#pragma once
+
+#include "sim/live/member_link.h"
+#include "sim/live/observations.h"
+#include "sim/world/setting.h"
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace brokersim {
+
+class MemberLog {
+public:
+    /// process, group: their names in the history.
+    MemberLog(const Setting& setting, Observations& observations, const EarlierRounds& earlier,
+              const std::string& process, const std::string& group, const MemberConfig& config);
+
+    void take(const MemberReport& report);
+    /// Records the end of the process, after its last report.
+    void on_exit();
+
+    [[nodiscard]] bool is_in(MemberPhase phase) const;
+    [[nodiscard]] bool has_been_assigned() const { return has_been_assigned_; }
+    /// The offset below which the application has finished a partition; none unless the instance
+    /// owns the partition and has a position in it.
+    [[nodiscard]] std::optional<std::int64_t> finished_below(std::uint32_t partition) const;
+
+private:
+    struct Position {
+        std::int64_t recorded = reports::absent;  // behind the last poll in the history
+        std::optional<std::int64_t> finished;
+    };
+
+    void on_assignment(const MemberReport& report);
+    void begin_at(const std::vector<MemberEntry>& positions);
+    void on_polled(const MemberEntry& record);
+    void on_handled(const MemberEntry& entry);
+    void end_commit(reports::OpType type);
+    /// entries: the keys or offsets of the op, as its kind has them.
+    void record(reports::GroupOp op, const std::vector<MemberEntry>& entries = {});
+    [[nodiscard]] reports::Record record_of(const MemberEntry& entry) const;
+
+    Setting setting_;
+    Observations& observations_;
+    const EarlierRounds& earlier_;
+    reports::ProcessId process_;
+    reports::TextId group_;
+    CommitMode commit_;
+    OffsetReset reset_;
+    std::map<std::uint32_t, Position> owned_;  // by partition
+    std::vector<MemberEntry> committing_;      // the offsets of the commit in flight
+    std::uint64_t unhandled_ = 0;
+    bool is_joining_ = false;
+    bool has_been_assigned_ = false;
+    bool has_closed_ = false;
+};
+
+}  // namespace brokersim
