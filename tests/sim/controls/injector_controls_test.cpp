@@ -123,6 +123,12 @@ constexpr Control controls[] = {
     {K::request, R"j("at":"2s","target":"n1","args":{"requests":20})j"},
     {K::heal, R"j("at":"2s","args":{"fault":"sleep"})j",
      R"j({"id":"sleep","at":"1s","do":"pause","target":"n1","for":"3s"},)j"},
+    {K::member_crash, R"j("at":"2s","target":"member(billing)","for":"1s")j"},
+    {K::member_leave, R"j("at":"2s","target":"members(billing)","for":"1s")j"},
+    {K::member_stall,
+     R"j("at":"1s","target":"member(billing/2)","for":"3s","args":{"phase":"committing"})j"},
+    {K::member_resubscribe, R"j("at":"2s","target":"member(billing/1)","for":"1s")j"},
+    {K::group_admin, R"j("at":"2s","args":{"action":"describe"})j"},
 };
 
 constexpr std::uint64_t seeds[] = {1, 2, 3};
@@ -134,13 +140,15 @@ const Control* control_of(FaultKind kind) {
 }
 
 Scenario scenario_of(const Control& control) {
+    constexpr const char* members = R"j(,"group":"billing","members":2,"session_timeout":"2s")j";
     std::string const text = fmt::format(
         R"j({{"format":1,"name":"control","why":"A test.","extends":"base-three-brokers.json",
              "cluster":{{"brokers":{},"topics":[
                  {{"name":"orders","partitions":2,"replication_factor":3}}]}},
-             "workload":{{"messages":600}},"run":{{"virtual_time":"6s"}},
+             "workload":{{"messages":600{}}},"run":{{"virtual_time":"6s"}},
              "faults":{{"limits":{},"script":[{}{{"id":"it","do":"{}",{}}}]}}}})j",
-        control.brokers, control.limits, control.before, name_of(control.kind), control.it);
+        control.brokers, group_of(control.kind) == "consumer" ? members : "", control.limits,
+        control.before, name_of(control.kind), control.it);
     return test::written_scenario("control", text);
 }
 
