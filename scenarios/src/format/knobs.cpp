@@ -253,7 +253,7 @@ const KnobRow rows[] = {
      BROKERSIM_KNOB(groups.initial_delay),
      {}},
     {key("groups.commit_timeout", duration, 1 * ms, 3'600 * s,
-         "longest time that a commit of offsets waits for a quorum; cut to broker.request_timeout"),
+         "longest time that a commit of offsets, or a new generation, waits for a quorum"),
      BROKERSIM_KNOB(groups.commit_timeout),
      {}},
     {key("groups.rewrite_from_bytes", size, 1, gib,

@@ -123,7 +123,9 @@ TEST_CASE("groups: a commit without a quorum is not acknowledged", "[broker]") {
 }
 
 TEST_CASE("groups: a commit with too few copies fails within a session timeout", "[broker]") {
-    GroupBench bench{test::immediate_groups(), 3};
+    Tuning tuning = test::immediate_groups();
+    tuning.broker.request_timeout = 1_ms;  // limits only produce requests
+    GroupBench bench{tuning, 3};
     bench.serve_groups(1);
     REQUIRE(bench.commit(1, 5) == KafkaError::none);
     bench.kill(3);
