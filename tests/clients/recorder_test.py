@@ -16,6 +16,7 @@ from environment import BROKERD, BROKERSIM, ROOT
 from setting import client
 
 pytestmark = pytest.mark.targets("brokersim")
+OFFSETS_TOPIC = ("--topic", "__consumer_offsets")
 
 
 class TestRecorder:
@@ -25,12 +26,12 @@ class TestRecorder:
         self.cluster = cleanup.enter_context(Cluster(BROKERD))
         self.history = self.cluster.folder / "history.jsonl"
 
-    def record(self, count):
+    def record(self, count, *group):
         buffered = {**os.environ, "PYTHONUNBUFFERED": ""}  # as in an ordinary shell
         with open(self.history, "wb") as history:
             return subprocess.run(
                 [self.python, str(ROOT / "reports/import/recorder.py"),
-                 self.cluster.brokers, "orders", str(count)],
+                 self.cluster.brokers, "orders", str(count), *group],
                 stdout=history, stderr=subprocess.PIPE, timeout=120, check=False, env=buffered)
 
     def check(self, lines):
@@ -191,3 +192,106 @@ class TestRecorder:
         assert done[0].returncode == 0, done[0].stderr.decode()[-1000:]
         code, said = self.check(self.history.read_text().splitlines())
         assert code == 0, said
+
+    def judged(self):
+        """The verdict of the history as JSON, the codes of its notes, and its only group."""
+        done = subprocess.run([BROKERSIM, "check", "--json", self.history], capture_output=True,
+                              timeout=60, check=False)
+        verdict = json.loads(done.stdout)
+        (group,) = verdict["groups"]
+        return verdict, {note["code"] for note in verdict["notes"]}, group
+
+    def test_cluster_without_groups(self):
+        self.cluster.form()
+        done = self.record(10, "billing")
+        assert (done.returncode, b"billing cannot go on" in done.stderr) == (1, True), done.stderr
+
+    def test_group(self, cleanup):
+        """Two runs share a group, which handles every message once."""
+        flags = ("--topic", "orders:3", *OFFSETS_TOPIC)
+        self.cluster = cleanup.enter_context(Cluster(BROKERD, flags=flags)).form()
+        for count in 300, 20:
+            done = self.record(count, "billing")
+            assert done.returncode == 0, done.stderr.decode()[-1000:]
+            verdict, _, group = self.judged()
+            assert verdict["verdict"] == "PASS", verdict
+            assert (group["members"], group["once"]) == (2, count), group
+
+    def test_application_is_blamed(self, cleanup):
+        """One member commits before it handles, one dies before its commit, and one iterates."""
+        program = self.start_script(cleanup, OFFSETS_TOPIC, """
+            from kafka import KafkaAdminClient
+            before = ends(brokers, "orders")
+            (place,) = before
+            send_many("run", 10)
+            def member(name, **options):
+                return Member("orders", name=name, bootstrap_servers=brokers, group_id="billing",
+                              auto_offset_reset="earliest", session_timeout_ms=6000, **options)
+            def commits_early():
+                reader = member("early", enable_auto_commit=False)
+                records = [next(reader) for _ in range(4)]
+                reader.commit()
+                reader.handled(*records[:2])
+                reader.close()
+            def dies():
+                reader = member("dies", enable_auto_commit=False)
+                with reader.handling(next(reader)):
+                    pass
+                os._exit(0)
+            commits_early()
+            child = multiprocessing.get_context("fork").Process(target=dies)
+            child.start()
+            child.join()
+            crashed("dies")
+            reader = member("last")
+            for record in reader:
+                reader.handled(record)
+                if record.offset == 9:
+                    break
+            reader.seek(place, 8)
+            reader.handled(next(reader))
+            reader.close()
+            administrator = KafkaAdminClient(bootstrap_servers=brokers)
+            watch(administrator)
+            assert administrator.list_consumer_group_offsets("billing")[place].offset == 9
+            administrator.delete_consumer_groups(["billing"])
+            reader = member("anew")
+            reader.handled(next(reader))
+            reader.close()
+            drain(brokers, "orders", before)
+            """)
+        assert program.wait(90) == 0, program.stderr.read()
+        verdict, notes, group = self.judged()
+        assert verdict["verdict"] == "PASS", verdict
+        assert notes >= {"COMMITTED_UNHANDLED", "REPEATED_UNCOMMITTED", "REPEATED_BY_REWIND",
+                         "REPEATED_BY_RESET"}, verdict
+        assert (group["never"]["application"], group["again"]["application"]) == (2, 3), group
+
+    def test_broker_loses_a_commit(self, cleanup):
+        """The broker returns on a copy of its data from before the last commit."""
+        program = self.start_script(cleanup, OFFSETS_TOPIC, """
+            before = ends(brokers, "orders")
+            send_many("run", 4)
+            for _ in range(3):
+                reader = connect(Member, brokers, group_id="billing", auto_offset_reset="earliest")
+                reader.subscribe(["orders"])
+                next(reader)
+                reader.close()
+                pause()
+            drain(brokers, "orders", before)
+            """)
+        data, copy = self.cluster.folder / "1", self.cluster.folder / "copy"
+        for source, target in (data, copy), (copy, data), (None, None):
+            while program.stderr.readline().strip():
+                pass
+            if source:
+                self.cluster.end(1, signal.SIGTERM)
+                shutil.rmtree(target, ignore_errors=True)
+                shutil.copytree(source, target)
+                (self.cluster.folder / "1.log").unlink()
+                self.cluster.form()
+            print(file=program.stdin, flush=True)
+        assert program.wait(60) == 0
+        verdict, _, group = self.judged()
+        assert "COMMIT_LOST" in {each["code"] for each in verdict["anomalies"]}, verdict
+        assert group["again"]["broker"] == 1, group
