@@ -3,6 +3,7 @@
 
 #include "broker_core/base/hash.h"
 #include "reports/diagnosis/circumstances.h"
+#include "reports/diagnosis/group_explanation.h"
 #include "reports/diagnosis/ladder.h"
 
 #include <fmt/core.h>
@@ -382,6 +383,21 @@ std::string signature_of(const Diagnosis& diagnosis, const Failure& failure) {
                        failure.violated, diagnosis.cause, diagnosis.context);
 }
 
+Diagnosis diagnose_group(const Timeline& timeline, const Failure& failure, GroupFocus focus) {
+    Diagnosis diagnosis;
+    diagnosis.event = focus.event;
+    diagnosis.time_ns = focus.time_ns;
+    diagnosis.cause = failure.stuck_event > 0   ? "stuck.group"
+                      : !failure.detail.empty() ? failure.detail
+                      : focus.is_about_offsets  ? "offsets"
+                                                : "membership";
+    diagnosis.group = std::move(focus);
+    find_context(timeline, diagnosis);
+    diagnosis.signature = signature_of(diagnosis, failure);
+    diagnosis.circumstances = circumstances(timeline, failure, diagnosis.event, diagnosis.time_ns);
+    return diagnosis;
+}
+
 }  // namespace
 
 bool concerns(const Failure& failure, const Rung& rung) {
@@ -412,6 +428,9 @@ std::vector<std::uint32_t> judged_messages(const Timeline& timeline, const Judge
 }
 
 Diagnosis diagnose(const Timeline& timeline, const Failure& failure, const Judgement& judgement) {
+    if (std::optional<GroupFocus> focus = focus_of(timeline, failure, judgement)) {
+        return diagnose_group(timeline, failure, std::move(*focus));
+    }
     Diagnosis diagnosis;
     diagnosis.event = failure.event;
     diagnosis.time_ns = failure.time_ns;

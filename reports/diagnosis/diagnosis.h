@@ -9,6 +9,8 @@
 //   - never_written, acked_unsynced, acked_uncommitted, truncated_after_commit, lost_on_disk,
 //     written_twice, dedup_lost, read_uncommitted, reordered, foreign;
 //   - stuck.STATION (the last station that an unanswered message passed), or stuck.PHASE;
+//   - for consumer groups: stuck.group, or the way in which the rule was violated, or else offsets
+//     or membership;
 //   - check.FILE.FUNCTION for a failed CHECK;
 //   - for rules about a broker's state: the way in which the rule was violated ("R9/vote"), else
 //     what the broker had just done (cut, become_leader, step_down, recover), else the kind of
@@ -50,6 +52,17 @@ struct Failure {
     std::string stuck_phase;        // for a run that never settled: "settle", "run"
     std::uint64_t stuck_event = 0;  // the event in which the settle phase gave up
     std::int64_t stuck_ns = 0;
+    std::string text{};  // the sentence of the violation or of the standstill
+};
+
+/// The part of a consumer group's steps that a failure or a note is about.
+struct GroupFocus {
+    std::string group;
+    std::optional<std::uint32_t> partition{};
+    std::uint64_t event = 0;
+    std::int64_t time_ns = 0;
+    bool is_about_offsets = false;     // else it is about members and generations
+    std::vector<std::uint32_t> ops{};  // the ops that the judge's finding names
 };
 
 struct Diagnosis {
@@ -77,6 +90,8 @@ struct Diagnosis {
     /// Whether the judge reports messages[0] as LOST_ACKED although no broker sent a success for
     /// it.
     bool is_acked_implicitly = false;
+    /// Set if the failure is about a consumer group. `messages` is then empty.
+    std::optional<GroupFocus> group{};
 };
 
 /// Removes the fault from the signature, for a failure that also occurs without faults of that

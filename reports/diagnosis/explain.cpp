@@ -2,6 +2,7 @@
 #include "reports/diagnosis/explain.h"
 
 #include "broker_core/base/append_text.h"
+#include "reports/diagnosis/group_explanation.h"
 #include "reports/diagnosis/ladder.h"
 #include "reports/judge/check.h"
 
@@ -278,6 +279,9 @@ std::string ladder_text(const Timeline& timeline, std::uint32_t message) {
 }
 
 std::string cause_sentence(const Timeline& timeline, const Diagnosis& diagnosis) {
+    if (diagnosis.group) {
+        return group_background(timeline, *diagnosis.group);
+    }
     if (diagnosis.messages.empty() || diagnosis.bystanders) {
         return "";
     }
@@ -375,13 +379,16 @@ std::vector<Story> stories_of(const Timeline& timeline, const std::vector<std::u
 std::string explain_text(const Timeline& timeline, const Diagnosis& diagnosis) {
     std::string text = fmt::format("signature {}\n", diagnosis.signature);
     if (std::string const cause = cause_sentence(timeline, diagnosis); !cause.empty()) {
-        text += "cause: " + cause + "\n";
+        text += (diagnosis.group ? "before: " : "cause: ") + cause + "\n";
     }
     if (!diagnosis.mechanism.empty()) {
         text += "mechanism " + diagnosis.mechanism + "\n";
     }
     if (!diagnosis.circumstances.empty()) {
         text += "circumstances: " + diagnosis.circumstances + "\n";
+    }
+    if (diagnosis.group) {
+        return text + "\n" + group_story(timeline, *diagnosis.group);
     }
     std::size_t rest = 0;
     std::uint64_t from = diagnosis.event;

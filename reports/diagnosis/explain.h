@@ -22,7 +22,8 @@ std::string explain_text(const Timeline& timeline, const Diagnosis& diagnosis);
 /// One line: attempts, acknowledgements, reads and losses.
 std::string sums_text(const Sums& sums);
 
-/// One sentence: which station is missing, and where the message was lost.
+/// One sentence: which station is missing, and where the message was lost. For a consumer group, it
+/// is group_background().
 std::string cause_sentence(const Timeline& timeline, const Diagnosis& diagnosis);
 
 }  // namespace brokersim::reports

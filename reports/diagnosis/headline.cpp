@@ -58,6 +58,17 @@ std::string legal_damage(const Judgement& judgement) {
                                 count == 1 ? "message" : "messages", verb);
         }
     }
+    for (auto const& [fate, verb] : {std::pair{&GroupAccount::never, "never handled"},
+                                     std::pair{&GroupAccount::again, "handled again"}}) {
+        std::int64_t count = 0;
+        for (const GroupAccount& group : judgement.groups) {
+            count += (group.*fate).application;
+        }
+        if (count > 0) {
+            text += fmt::format("{}{} {} {} by the application", text.empty() ? "" : ", ", count,
+                                count == 1 ? "message" : "messages", verb);
+        }
+    }
     return text;
 }
 

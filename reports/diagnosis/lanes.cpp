@@ -2,6 +2,7 @@
 #include "reports/diagnosis/lanes.h"
 
 #include "broker_core/base/append_text.h"
+#include "reports/diagnosis/group_explanation.h"
 
 #include <fmt/core.h>
 #include <fmt/format.h>
@@ -71,12 +72,11 @@ public:
     std::string text() {
         text_ = fmt::format("{:>8}  {:>12}  {:<4} {:<{}}  {:>4}  {:<20} {}\n", "event", "time",
                             "ev", "lanes", width(), "term", "commit/sync/append", "note");
-        std::size_t next = 0;
         for (const Moment& moment : timeline_.moments) {
-            rungs_until(moment.event, next);
+            steps_until(moment.event);
             on_moment(moment);
         }
-        rungs_until(std::numeric_limits<std::uint64_t>::max(), next);
+        steps_until(std::numeric_limits<std::uint64_t>::max());
         return text_;
     }
 
@@ -102,9 +102,24 @@ private:
                (filter_.node == 0 || filter_.node == node);
     }
 
-    void rungs_until(std::uint64_t event, std::size_t& next) {
-        for (; next < timeline_.rungs.size() && timeline_.rungs[next].event <= event; ++next) {
-            const Rung& rung = timeline_.rungs[next];
+    /// Prints the steps of groups and the stations of messages up to an event.
+    void steps_until(std::uint64_t event) {
+        const std::vector<GroupStep>& steps = timeline_.group_steps;
+        for (; next_step_ < steps.size() && steps[next_step_].event <= event; ++next_step_) {
+            const GroupStep& step = steps[next_step_];
+            rungs_until(step.event);
+            if (!step.is_routine && !filter_.only_messages && wanted(step.event, 0)) {
+                row(step.event, step.time_ns, "grp", 0, "",
+                    timeline_.group_clients[step.client].name + ": " + step_text(timeline_, step));
+            }
+        }
+        rungs_until(event);
+    }
+
+    void rungs_until(std::uint64_t event) {
+        const std::vector<Rung>& rungs = timeline_.rungs;
+        for (; next_rung_ < rungs.size() && rungs[next_rung_].event <= event; ++next_rung_) {
+            const Rung& rung = rungs[next_rung_];
             bool const of_message = std::find(filter_.messages.begin(), filter_.messages.end(),
                                               rung.message) != filter_.messages.end();
             if (!of_message || !wanted(rung.event, rung.node)) {
@@ -215,6 +230,8 @@ private:
     const LaneFilter& filter_;
     std::vector<Lane> lanes_;
     std::string text_;
+    std::size_t next_rung_ = 0;
+    std::size_t next_step_ = 0;
 };
 
 }  // namespace

@@ -3,7 +3,8 @@
 //   /  leads some partition    \  follows    ^  recovers    #  down    =  paused    ~  cut off
 // The lanes are followed by another column per broker, with its active faults:
 //   d  its disk    n  its network    c  its clock    *  several of these
-// commit/sync/append are the log indexes of the line's partition on the line's broker.
+// commit/sync/append are the log indexes of the line's partition on the line's broker. Lines
+// marked `grp` are the joins, assignments, commits and resets of consumer groups.
 #pragma once
 
 #include "reports/diagnosis/timeline.h"

@@ -4,6 +4,9 @@
 // read only the timeline, so none of them needs the simulator.
 #pragma once
 
+#include "reports/history/history.h"
+
+#include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -183,6 +186,45 @@ struct ProbeHit {
     std::uint32_t probe = 0;  // index into broker::probe_names
 };
 
+/// One instance of a member of a consumer group, or an administrator.
+struct GroupClient {
+    std::string name;
+    std::string group;
+
+    /// The name without the number of the instance, which follows its last dot.
+    [[nodiscard]] std::string lane() const { return name.substr(0, name.rfind('.')); }
+};
+
+/// An op of a GroupClient: a poll, or one of the kinds of GroupOp.
+struct GroupStep {
+    struct Part {
+        std::uint32_t partition = 0;
+        /// The offsets of the records, or twice the offset of a commit, OffsetFetch or reset; -1:
+        /// none.
+        std::int64_t first = -1;
+        std::int64_t last = -1;
+
+        friend bool operator==(const Part&, const Part&) = default;
+    };
+
+    std::uint64_t event = 0;
+    std::int64_t time_ns = 0;
+    std::int64_t generation = -1;
+    std::uint32_t op = 0;      // its position in the history
+    std::uint32_t client = 0;  // index into Timeline::group_clients
+    OpKind kind = OpKind::join;
+    OpType type = OpType::ok;
+    bool to_latest = false;
+    /// It changes nothing for the group: an invocation, handling, a poll that reads on, a commit
+    /// that repeats the last one, or a JoinGroup or OffsetFetch without success.
+    bool is_routine = false;
+    std::vector<Part> parts;
+
+    [[nodiscard]] bool concerns(std::uint32_t partition) const {
+        return std::ranges::find(parts, partition, &Part::partition) != parts.end();
+    }
+};
+
 /// An event is near a failure if it is at most this many events before or after it.
 inline constexpr std::uint64_t near_events = 10'000;
 
@@ -215,6 +257,8 @@ struct Timeline {
     std::uint64_t events = 0;
     std::vector<ProbeHit> probe_hits;  // ascending by event
     std::optional<Excerpt> excerpt;    // none: the whole run
+    std::vector<GroupClient> group_clients{};
+    std::vector<GroupStep> group_steps{};  // ascending by event and op; an excerpt has all
 
     [[nodiscard]] std::optional<std::uint32_t> find(std::uint32_t producer,
                                                     std::uint32_t sequence) const;

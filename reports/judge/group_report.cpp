@@ -45,14 +45,16 @@ std::string blamed_json(const Blamed& blamed) {
 
 }  // namespace
 
+std::string account_text(const GroupAccount& group) {
+    return fmt::format("{}: acked {} = handled once {} + again {} + never {} + not reached {}",
+                       group.name.empty() ? "(unnamed)" : visible(group.name), group.acked,
+                       group.once, group.again.total(), group.never.total(), group.not_reached);
+}
+
 std::string groups_text(std::span<const GroupAccount> groups) {
     std::string out;
     for (const GroupAccount& group : groups) {
-        broker::append_text(
-            out,
-            "group       {}: acked {} = handled once {} + again {} + never {} + not reached {}\n",
-            group.name.empty() ? "(unnamed)" : visible(group.name), group.acked, group.once,
-            group.again.total(), group.never.total(), group.not_reached);
+        broker::append_text(out, "group       {}\n", account_text(group));
         out += blamed_text("never", group.never) + blamed_text("again", group.again);
         broker::append_text(out, "            members {}, commits {}{}{}\n", group.members,
                             group.commits,

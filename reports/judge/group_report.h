@@ -8,6 +8,9 @@
 
 namespace brokersim::reports {
 
+/// The group's name and its sum, without a newline.
+[[nodiscard]] std::string account_text(const GroupAccount& group);
+
 /// A few lines for each group; empty without groups.
 [[nodiscard]] std::string groups_text(std::span<const GroupAccount> groups);
 

@@ -216,6 +216,10 @@ private:
             case OpKind::heal:
                 nemesis("heal", nodes_text(op));
                 break;
+            case OpKind::reset:
+            case OpKind::leave:
+                processes_.renew(op.process);  // Jepsen keeps the positions of a process
+                break;
             case OpKind::hw:
             case OpKind::leo:
             case OpKind::replica:
@@ -224,11 +228,9 @@ private:
             case OpKind::ignored:
             case OpKind::failed_drain:
             case OpKind::join:
-            case OpKind::leave:
             case OpKind::handle:
             case OpKind::commit:
             case OpKind::committed:
-            case OpKind::reset:
             case OpKind::delete_group:
                 break;  // Jepsen's format has no operation for these
         }

@@ -1,6 +1,7 @@
 // Collects the slices of each track, and cuts them so that they nest.
 #include "reports/pages/perfetto.h"
 
+#include "reports/diagnosis/group_explanation.h"
 #include "reports/judge/finding.h"
 
 #include <fmt/core.h>
@@ -16,6 +17,7 @@ namespace {
 
 constexpr std::uint32_t faults_pid = 0;
 constexpr std::uint32_t first_producer_pid = 100'000;
+constexpr std::uint32_t first_group_pid = 200'000;
 constexpr std::uint32_t process_track = 1;
 constexpr std::uint32_t first_partition_track = 2;
 /// The longest duration with which an instantaneous event is drawn.
@@ -78,6 +80,7 @@ public:
         add_faults();
         add_brokers();
         add_stations();
+        add_groups();
         for (auto& [track, slices] : slices_) {
             write(track, slices);
         }
@@ -161,6 +164,25 @@ private:
         }
         for (std::uint32_t node = 1; node <= timeline_.brokers; ++node) {
             close_all(node, end_ns_);
+        }
+    }
+
+    /// A process for each group, with a track for each of its clients.
+    void add_groups() {
+        std::map<std::string, std::uint32_t> pids;
+        std::vector<Track> tracks;
+        for (const GroupClient& client : timeline_.group_clients) {
+            auto const [at, is_new] = pids.try_emplace(
+                client.group, first_group_pid + static_cast<std::uint32_t>(pids.size()));
+            if (is_new) {
+                name_process(at->second, "group " + client.group);
+            }
+            tracks.push_back({at->second, static_cast<std::uint32_t>(tracks.size()) + 1});
+            name_track(tracks.back(), client.name);
+        }
+        for (const GroupStep& step : timeline_.group_steps) {
+            add(tracks[step.client],
+                Slice{step.time_ns, -1, "group", step_text(timeline_, step), step.event});
         }
     }
 

@@ -110,9 +110,12 @@ std::string head(const RunPage& page) {
         out += fmt::format("<p><b>First broken rule</b>, {}</p>\n", first_broken(page));
         std::string const cause = cause_sentence(page.timeline, page.diagnosis);
         if (!cause.empty()) {
-            out += fmt::format("<p><b>Why</b>: message {}: {}</p>\n",
-                               page.timeline.message_id(page.diagnosis.messages.front()),
-                               escape_xml(cause));
+            std::string const lead =
+                page.diagnosis.group
+                    ? "<b>Before</b>"
+                    : "<b>Why</b>: message " +
+                          page.timeline.message_id(page.diagnosis.messages.front());
+            out += fmt::format("<p>{}: {}</p>\n", lead, escape_xml(cause));
         }
         if (!page.diagnosis.mechanism.empty()) {
             out +=
@@ -159,7 +162,13 @@ std::string picture(const RunPage& page, bool failed) {
            "red cross: never arrived. Squares: disk writes; filled: synced. Pink line: the life of "
            "the message. Red line: a broken rule. Red cross on a lane: the rule was broken there, "
            "or the message was lost there. Arrow keys step, F shows the failure, + and - "
-           "zoom.</p>\n";
+           "zoom." +
+           (page.timeline.group_clients.empty()
+                ? ""
+                : " Below the brokers, each member of a group has a lane, in the colour of its "
+                  "generation and thick while it owns the partition. Circles: joins. Diamonds: "
+                  "commits; hollow: unknown outcome; red: refused. Red cross: a crash.") +
+           "</p>\n";
 }
 
 std::string commands(const RunPage& page) {

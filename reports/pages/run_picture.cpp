@@ -4,6 +4,8 @@
 #include "broker_core/base/append_text.h"
 #include "files/escape.h"
 #include "picture_files.inc"
+#include "reports/diagnosis/group_explanation.h"
+#include "reports/history/op_names.h"
 #include "reports/judge/finding.h"
 
 #include <fmt/format.h>
@@ -95,6 +97,13 @@ public:
         for (const Moment& moment : timeline.moments) {
             add_event(moment.event, moment.time_ns);
         }
+        for (const GroupStep& step : timeline.group_steps) {
+            bool const is_far = omitted == Omitted::far_away && !is_near(step.event);
+            if (!step.is_routine && (step.kind != OpKind::commit || !is_far)) {
+                group_steps_.push_back(&step);
+                add_event(step.event, step.time_ns);
+            }
+        }
         std::sort(events_.begin(), events_.end());
         events_.erase(
             std::unique(events_.begin(), events_.end(),
@@ -111,12 +120,12 @@ public:
             R"({{"brokers":{},"partitions":[{}],"program":{},"subject":{},)"
             R"("focus":{{"event":{},"message":{},"partition":{}}},"events":{},"flights":{},)"
             R"("stations":{},"disk":{},"moments":{},"texts":{},"messages":{},)"
-            R"("hasAllMessages":{},"faults":[{}]}})",
+            R"("hasAllMessages":{},"faults":[{}],"groups":{}}})",
             timeline_.brokers, partitions, json_quoted(focus_.program), json_quoted(focus_.subject),
             focus_.event, focus_.message ? place_of_message(*focus_.message) : -1,
             partition_in_focus(), events_json(), flights_json(), stations_json(), disk_json(),
             moments_json(), texts_json(), messages_json(), omitted_ < Omitted::other_messages,
-            faults_json());
+            faults_json(), groups_json());
     }
 
 private:
@@ -127,13 +136,13 @@ private:
             events_.emplace_back(event, time_ns);
         }
     }
+    [[nodiscard]] bool is_near(std::uint64_t event) const {
+        return event + near_events >= focus_.event && event <= focus_.event + near_events;
+    }
     [[nodiscard]] bool keeps(const Flight& flight) const {
-        std::uint64_t const event = flight.sent_event;
-        bool const near =
-            event + near_events >= focus_.event && event <= focus_.event + near_events;
         return flight.cargo != Cargo::other &&
                (omitted_ < Omitted::heartbeats || !flight.is_heartbeat()) &&
-               (omitted_ < Omitted::far_away || near);
+               (omitted_ < Omitted::far_away || is_near(flight.sent_event));
     }
     /// The partition of the focused message, else that of the first violated rule.
     [[nodiscard]] int partition_in_focus() const {
@@ -281,6 +290,32 @@ private:
             .add("partition", messages, [](Of one) { return one.partition; })
             .json();
     }
+    [[nodiscard]] std::string groups_json() const {
+        using Of = const GroupStep*;
+        auto const client = [&](Of one) -> const GroupClient& {
+            return timeline_.group_clients[one->client];
+        };
+        return Columns{}
+            .add_steps("at", group_steps_, [&](Of one) { return place(one->event); })
+            .add("lane", group_steps_, [&](Of one) { return json_quoted(client(one).lane()); })
+            .add("client", group_steps_, [](Of one) { return one->client; })
+            .add("kind", group_steps_, [](Of one) { return json_quoted(kind_text(one->kind)); })
+            .add("outcome", group_steps_, [](Of one) { return json_quoted(type_text(one->type)); })
+            .add("generation", group_steps_, [](Of one) { return one->generation; })
+            .add("partitions", group_steps_,
+                 [](Of one) {
+                     std::vector<std::uint32_t> partitions;
+                     for (const GroupStep::Part& part : one->parts) {
+                         partitions.push_back(part.partition);
+                     }
+                     return fmt::format("[{}]", fmt::join(partitions, ","));
+                 })
+            .add("text", group_steps_,
+                 [&](Of one) {
+                     return json_quoted(client(one).name + ": " + step_text(timeline_, *one));
+                 })
+            .json();
+    }
     [[nodiscard]] std::string faults_json() const {
         std::string faults;
         for (const Fault& fault : timeline_.faults) {
@@ -303,6 +338,7 @@ private:
     Omitted omitted_;
     std::vector<const Flight*> flights_;
     std::vector<Stations> stations_;
+    std::vector<const GroupStep*> group_steps_;
     std::vector<Event> events_;
 };
 

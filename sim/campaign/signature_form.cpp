@@ -48,7 +48,8 @@ std::vector<std::string> causes() {
     std::vector<std::string> all = {
         "never_written", "acked_unsynced", "acked_uncommitted", "truncated_after_commit",
         "lost_on_disk",  "written_twice",  "dedup_lost",        "read_uncommitted",
-        "stuck.settle",  "stuck.run",      "stuck.events",      "hang.wall_limit"};
+        "stuck.settle",  "stuck.run",      "stuck.events",      "hang.wall_limit",
+        "stuck.group"};
     for (std::size_t step = 0; step < reports::step_count; ++step) {
         all.push_back(fmt::format("stuck.{}", reports::name_of(static_cast<reports::Step>(step))));
     }

@@ -6,8 +6,10 @@
 #include "files/output.h"
 #include "files/text_input.h"
 #include "reports/diagnosis/explain.h"
+#include "reports/diagnosis/group_explanation.h"
 #include "reports/history/history_json.h"
 #include "reports/judge/check.h"
+#include "reports/judge/group_report.h"
 #include "reports/pages/jepsen.h"
 #include "reports/pages/perfetto.h"
 #include "reports/pages/shiviz.h"
@@ -46,7 +48,8 @@ ExitCode explain_run(const Subject& subject, const ExplainCommand& command) {
                             timeline.messages.empty() ? 0 : timeline.messages.back().producer));
             return ExitCode::usage;
         }
-        text += reports::ladder_text(timeline, *message);
+        text +=
+            reports::ladder_text(timeline, *message) + reports::deliveries_text(timeline, *message);
     } else if (result.verdict == RunVerdict::fail) {
         text += "violated: " + failure_sentence(result) + "\n";
         text += failure_story(result, timeline);
@@ -58,6 +61,8 @@ ExitCode explain_run(const Subject& subject, const ExplainCommand& command) {
                             program_call(), subject.as_typed());
     } else {
         text += "nothing was violated; --message ID shows what happened to one message\n";
+        text += reports::groups_text(result.judgement.groups) +
+                reports::application_stories(timeline, result.judgement);
     }
     print_text(text);
     return ExitCode::ok;

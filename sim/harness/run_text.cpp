@@ -8,6 +8,7 @@
 #include "reports/diagnosis/explain.h"
 #include "reports/diagnosis/headline.h"
 #include "reports/judge/check.h"
+#include "reports/judge/group_report.h"
 #include "reports/results/groups.h"
 #include "sim/planted/mutant.h"
 #include "sim/planted/source_id.h"
@@ -150,6 +151,7 @@ std::string typed_run(const std::string& path, std::uint64_t seed) {
 
 std::string seed_line(const RunResult& result, std::uint64_t scenario_hash) {
     const reports::Sums& sums = result.judgement.sums;
+    const std::vector<reports::GroupAccount>& groups = result.judgement.groups;
     std::string faults;
     for (const FaultCount& count : result.fault_counts) {
         faults += fmt::format("{}\"{}\":[{},{}]", faults.empty() ? "" : ",", name_of(count.kind),
@@ -172,7 +174,7 @@ std::string seed_line(const RunResult& result, std::uint64_t scenario_hash) {
         "\"wall_ns\":{},\"attempts\":{},\"acked\":{},\"failed\":{},\"unknown\":{},\"unique\":{},"
         "\"lost\":{},\"duplicated\":{},\"phantom\":{},\"asked\":{},\"never_sent\":{},\"budget_"
         "exceeded\":{},\"faults\":{{{}}},"
-        "\"probes\":[{}],\"checks\":{},\"metrics\":{},\"symptoms\":{},\"resembles\":{}}}",
+        "\"probes\":[{}],\"checks\":{},\"metrics\":{},\"symptoms\":{},\"resembles\":{}{}}}",
         json_quoted(result.scenario), scenario_hash, source_id().source,
         json_quoted(planted_mutant()), seed_text(result.seed), name_of(result.verdict),
         quoted_list(result.violated), json_quoted(result.signature),
@@ -181,7 +183,8 @@ std::string seed_line(const RunResult& result, std::uint64_t scenario_hash) {
         sums.indeterminate + sums.handed, sums.unique, sums.lost, sums.extra_illegal, sums.phantom,
         result.asked, result.never_sent, quoted_list(excesses), faults, probes,
         checks_json(result.check_counts()), metrics_json(result.metrics),
-        quoted_list(result.symptom_names()), quoted_list(result.resemblances()));
+        quoted_list(result.symptom_names()), quoted_list(result.resemblances()),
+        groups.empty() ? "" : ",\"consumer_groups\":" + reports::groups_json(groups));
 }
 
 std::string report_text(const RunResult& result) {
@@ -417,6 +420,9 @@ std::string verdict_text(const RunResult& result) {
     }
     if (result.judged && result.verdict != RunVerdict::void_run) {
         broker::append_text(text, "  {}\n", headline_of(result));
+        for (const reports::GroupAccount& group : result.judgement.groups) {
+            broker::append_text(text, "  group {}\n", reports::account_text(group));
+        }
     }
     text += excuse_text(excuses_of(result));
     constexpr std::size_t shown_max = 3;
@@ -436,7 +442,8 @@ std::string verdict_text(const RunResult& result) {
                             same > 1 ? fmt::format(" (and {} more)", same - 1) : "");
     }
     if (!result.diagnosis.why.empty()) {
-        broker::append_text(text, "  because {}\n", result.diagnosis.why);
+        broker::append_text(text, "  {} {}\n", result.diagnosis.group ? "before:" : "because",
+                            result.diagnosis.why);
     }
     if (!result.diagnosis.mechanism.empty()) {
         broker::append_text(text, "  mechanism {}\n", result.diagnosis.mechanism);

@@ -16,6 +16,9 @@
 namespace brokersim {
 
 struct ElementState;
+namespace reports {
+class History;
+}  // namespace reports
 
 /// What became of the node object of a host.
 enum class NodeChange : std::uint8_t { started, start_failed, crashed, lost_power, stopped, broke };
@@ -71,6 +74,8 @@ public:
     virtual void on_cut_off(std::uint32_t /*number*/, std::span<const std::uint32_t> /*nodes*/) {}
     /// The element that has just begun is over already: it has no duration, or could not act.
     virtual void on_instant_fault(std::uint32_t /*number*/) {}
+    /// The clients will record into this history, which stays valid to the end of the run.
+    virtual void on_history(const reports::History& /*history*/) {}
 };
 
 }  // namespace brokersim

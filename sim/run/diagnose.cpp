@@ -36,8 +36,10 @@ reports::Failure failure_of(const Scenario& scenario, const RunResult& result) {
         failure.during = first.during;
         failure.partition = first.partition;
         failure.index = first.index;
+        failure.text = first.text;
     } else if (result.stuck && result.stuck->id == failure.violated) {
         failure.stuck_phase = "settle";
+        failure.text = result.stuck->text;
         failure.stuck_event = result.stuck->event;
         failure.stuck_ns = result.stuck->at.nanoseconds();
     } else if (failure.violated == "L5") {
@@ -103,14 +105,15 @@ reports::Moment& mark(reports::Timeline& timeline, std::uint64_t event, std::int
 void mark_anomaly(const RunResult& result, reports::Timeline& timeline) {
     const reports::Diagnosis& diagnosis = result.diagnosis;
     if (!result.violations.empty() || result.judgement.anomalies.empty() ||
-        diagnosis.messages.empty() || diagnosis.event == 0) {
+        (diagnosis.messages.empty() && !diagnosis.group) || diagnosis.event == 0) {
         return;
     }
     const reports::Finding& first = result.judgement.anomalies.front();
     if (reports::code_name(first.code) == result.violated.front()) {
         mark(timeline, diagnosis.event, diagnosis.time_ns,
              result.violated.front() + ": " + reports::in_words(first))
-            .partition = timeline.messages[diagnosis.messages.front()].partition;
+            .partition = diagnosis.group ? diagnosis.group->partition.value_or(0)
+                                         : timeline.messages[diagnosis.messages.front()].partition;
     }
 }
 
@@ -242,7 +245,7 @@ void diagnose(const Scenario& scenario, std::uint64_t seed, const RunOptions& op
     find_signature(scenario, seed, options, timeline, result);
     result.diagnosis.why = reports::cause_sentence(timeline, result.diagnosis);
     // Adds the message's id, because the judge may report a different one if several were lost.
-    if (!result.diagnosis.why.empty()) {
+    if (!result.diagnosis.why.empty() && !result.diagnosis.group) {
         result.diagnosis.why +=
             fmt::format(" (message {})", timeline.message_id(result.diagnosis.messages.front()));
     }

@@ -95,6 +95,9 @@ RunResult play(const Scenario& scenario, std::uint64_t seed, const RunOptions& o
     World world{config, options.checks, trace,
                 Intervention{options.branch, options.power_cut, options.disk_events, options.watch,
                              spilling}};
+    if (observer != nullptr) {
+        observer->on_history(world.recorder().history());
+    }
     world.run();
 
     RunResult result;

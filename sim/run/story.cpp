@@ -38,6 +38,9 @@ void Story::begin(const broker::Topics& topics, const DiskTruth& truth) {
 }
 
 void Story::on_event(std::uint64_t number, Time time, const Work& /*work*/) {
+    if (groups_) {
+        groups_->catch_up(event_);
+    }
     event_ = number;
     time_ns_ = time.nanoseconds();
     record_.outline.events = number;
@@ -45,6 +48,9 @@ void Story::on_event(std::uint64_t number, Time time, const Work& /*work*/) {
 }
 
 void Story::on_phase(std::string_view name) {
+    if (groups_) {
+        groups_->catch_up(event_);
+    }
     moment(Change::phase, 0, 0, 0, 0, std::string{name});
     if (name == "done") {  // free the memory for the judge, which runs next
         replicas_.clear();
@@ -286,30 +292,27 @@ void Story::on_fact(std::uint32_t node, std::uint32_t incarnation, const broker:
     }
 }
 
-void Story::look_at_disk(std::uint32_t node, std::uint32_t incarnation, std::uint32_t partition) {
-    Replica& mine = replica(node, partition);
-    broker::PartitionId const id{partition};
-    std::uint64_t const written = mine.shared_with(truth_->written_log(node, id));
-    // The media may still hold an earlier copy of an entry whose truncation is not synced yet.
-    std::uint64_t const synced = std::min(written, mine.shared_with(truth_->durable_log(node, id)));
-    if (written > mine.written) {
-        rungs(Step::written, node, incarnation, partition, mine.written + 1, written);
-    }
-    if (synced > mine.synced) {
-        rungs(Step::synced, node, incarnation, partition, mine.synced + 1, synced);
-    }
-    bool const grew = written > mine.written || synced > mine.synced;
-    if (detail_ == StoryDetail::all && grew) {
-        record_.disk_steps.push_back(
-            reports::DiskStep{event_, time_ns_, node, partition, written, synced});
-    }
-    mine.written = written;
-    mine.synced = synced;
-}
-
 void Story::on_disk(std::uint32_t node, std::uint32_t incarnation) {
     for (std::uint32_t partition = 0; partition < record_.outline.partitions.size(); ++partition) {
-        look_at_disk(node, incarnation, partition);
+        Replica& mine = replica(node, partition);
+        broker::PartitionId const id{partition};
+        std::uint64_t const written = mine.shared_with(truth_->written_log(node, id));
+        // The media may still hold an earlier copy of an entry whose truncation is not synced yet.
+        std::uint64_t const synced =
+            std::min(written, mine.shared_with(truth_->durable_log(node, id)));
+        if (written > mine.written) {
+            rungs(Step::written, node, incarnation, partition, mine.written + 1, written);
+        }
+        if (synced > mine.synced) {
+            rungs(Step::synced, node, incarnation, partition, mine.synced + 1, synced);
+        }
+        bool const grew = written > mine.written || synced > mine.synced;
+        if (detail_ == StoryDetail::all && grew) {
+            record_.disk_steps.push_back(
+                reports::DiskStep{event_, time_ns_, node, partition, written, synced});
+        }
+        mine.written = written;
+        mine.synced = synced;
     }
 }
 

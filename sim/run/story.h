@@ -6,6 +6,7 @@
 #pragma once
 
 #include "sim/oracle/observer.h"
+#include "sim/run/group_story.h"
 #include "sim/run/story_messages.h"
 #include "sim/run/story_record.h"
 #include "sim/run/traffic.h"
@@ -36,6 +37,9 @@ public:
     [[nodiscard]] StoryRecord take() { return std::move(record_); }
 
     void begin(const broker::Topics& topics, const DiskTruth& truth) override;
+    void on_history(const reports::History& history) override {
+        groups_.emplace(history, record_.outline);
+    }
     void on_event(std::uint64_t number, Time time, const Work& work) override;
     void on_phase(std::string_view name) override;
     void on_request_sent(std::uint32_t connection, const Connection& to, const RequestTag& tag,
@@ -111,13 +115,13 @@ private:
     void on_deleted(std::uint32_t node, std::uint32_t incarnation, std::uint32_t partition);
     void take_log(std::uint32_t node, std::uint32_t incarnation, const broker::Replica& state,
                   std::uint64_t first, std::uint64_t last, bool recovered);
-    void look_at_disk(std::uint32_t node, std::uint32_t incarnation, std::uint32_t partition);
 
     StoryDetail detail_;
     std::shared_ptr<SpillFile> file_;
     StoryRecord record_;
     Traffic traffic_;
     std::optional<StoryMessages> messages_{record_.outline};  // released when the run is done
+    std::optional<GroupStory> groups_;
     const broker::Topics* topics_ = nullptr;
     const DiskTruth* truth_ = nullptr;
     std::vector<Replica> replicas_;  // by node - 1, then partition

@@ -109,3 +109,22 @@ def test_entry_appended_again():
     all_stations = stations("truncate-on-overlap", OTHER_PLANTED_SEED)
     wrong = [message for message, passed in all_stations.items() if mistake_in(passed)]
     assert all_stations and not wrong, "it is not synced before it is written"
+
+
+def test_explain_tells_why_the_application_repeated_a_message():
+    subject = ("zombie-cannot-commit", "--seed", "1")
+    story = run("explain", *subject).stdout
+    zombie = re.search(r"REPEATED_BY_ZOMBIE \d+: .* offsets? \d+.*: (\S+) worked on", story)[1]
+    cited = re.findall(r"^> +\d+ +\S+ s +(\S+) +(receives|has handled) ", story, flags=re.M)
+    assert (zombie, "has handled") in cited
+    assert any(who != zombie and what == "receives" for who, what in cited), cited
+    assert "handled offset" in run("explain", *subject, "--message", "1/20").stdout
+
+
+def test_a_run_and_its_exported_history_have_one_account_of_the_group():
+    subject = ("zombie-cannot-commit", "--seed", "1")
+    seed = json.loads(run("run", *subject, "--json").stdout.splitlines()[0])
+    history = run("export", *subject, "--format", "history").stdout
+    judged = json.loads(run("check", "--json", "-", input=history).stdout)
+    assert seed["consumer_groups"] == judged["groups"]
+    assert judged["groups"][0]["again"]["application"] > 0

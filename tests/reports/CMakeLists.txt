@@ -9,6 +9,7 @@ target_compile_options(reference_judge PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-may
 
 brokersim_test(test_reports
     SOURCES history_generator.cpp legal_history.cpp group_model.cpp judge_groups_test.cpp
+            group_explanation_test.cpp
             judge_datadriven_test.cpp judge_property_test.cpp judge_mistakes_test.cpp
             matching_test.cpp ordinary_messages_test.cpp
             packed_findings_test.cpp bugs_test.cpp final_reads_test.cpp

@@ -425,3 +425,14 @@ class TestLongRun:
         """)
         assert seen["shown"] > 5
         print(f"{events}, {page.stat().st_size} bytes, {seen['ms']} ms to load", file=sys.stderr)
+
+
+def test_members_have_lanes_with_generations_joins_and_commits(tmp_path):
+    page = report(tmp_path, "group", "zombie-cannot-commit", "--seed", "1")
+    seen = see(page, SHAPES + """
+        const all = (style) => [...document.querySelectorAll(style)].map((one) => one.textContent);
+        return {texts: all(".canvas text"), owns: all(".owns").length, joins: shapes("join"),
+            commits: shapes("commit.ok"), refused: shapes("commit.fail")};
+    """)
+    assert {"billing/1", "billing/2", "generation 1", "generation 2"} <= set(seen["texts"])
+    assert min(seen["owns"], seen["joins"], seen["commits"], seen["refused"]) > 0, seen

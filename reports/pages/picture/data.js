@@ -20,7 +20,7 @@ function summed(column) {
 /// Decodes the embedded JSON. The result refers to an event by its index (`at`) in `numbers` and
 /// `times` (in microseconds), which list only the events that have something to show.
 function readRun(raw) {
-    const {flights, stations, disk, moments, messages} = raw;
+    const {flights, stations, disk, moments, messages, groups} = raw;
     const run = {
         brokers: raw.brokers,
         partitions: raw.partitions,
@@ -58,6 +58,12 @@ function readRun(raw) {
         partition: moments.partition[i], term: moments.term[i], committed: moments.committed[i],
         appended: moments.appended[i], fault: moments.fault[i], text: raw.texts[i] || "",
     }));
+    run.groupSteps = summed(groups.at).map((at, i) => ({
+        type: "group", at, lane: groups.lane[i], client: groups.client[i], kind: groups.kind[i],
+        outcome: groups.outcome[i], generation: groups.generation[i],
+        partitions: groups.partitions[i], text: groups.text[i],
+    }));
+    run.memberLanes = [...new Set(groups.lane)].sort();
     run.firstBroken = run.moments.find((one) => one.change === "violation");
     run.messages = summed(messages.sequence).map((sequence, i) => ({
         producer: messages.producer[i], sequence, partition: messages.partition[i],
@@ -65,11 +71,11 @@ function readRun(raw) {
     return run;
 }
 
-/// All moments, disk steps, stations and flights of an event. A flight belongs both to the event
-/// that sent it and to the event in which it arrived.
+/// All moments, disk steps, stations, steps of groups and flights of an event. A flight belongs
+/// both to the event that sent it and to the event in which it arrived.
 function thingsIn(run, at) {
     const found = [];
-    for (const kind of [run.moments, run.disk, run.stations]) {
+    for (const kind of [run.moments, run.disk, run.stations, run.groupSteps]) {
         for (let i = firstAt(kind, at); i < kind.length && kind[i].at === at; ++i) {
             found.push(kind[i]);
         }
@@ -200,5 +206,31 @@ function rolesOf(run, broker, partition) {
             }
         }
     });
+    return spans;
+}
+
+/// Periods in which the instances of one member held an assignment, and whether it included the
+/// partition. A zombie's period overlaps that of its successor.
+function assignmentsOf(run, lane, partition) {
+    const last = run.numbers.length - 1;
+    const open = new Map();  // by instance
+    const spans = [];
+    for (const step of run.groupSteps) {
+        if (step.lane !== lane || !["assign", "leave"].includes(step.kind)) {
+            continue;
+        }
+        const before = open.get(step.client);
+        if (before) {
+            before.to = step.at;
+            open.delete(step.client);
+        }
+        const generation = step.generation < 0 && before ? before.generation : step.generation;
+        const isRevoked = before && generation === before.generation && !step.partitions.length;
+        if (step.kind === "assign" && generation >= 0 && !isRevoked) {
+            const owns = step.partitions.includes(partition);
+            spans.push({from: step.at, to: last, generation, owns});
+            open.set(step.client, spans[spans.length - 1]);
+        }
+    }
     return spans;
 }

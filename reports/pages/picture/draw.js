@@ -19,12 +19,15 @@ function element(name, attributes, text) {
 /// Computes the geometry. Sizes follow the width of the window, so text keeps its size on a phone.
 function layoutOf(run, width) {
     const narrow = width < 600;
-    const gutter = narrow ? 54 : 64;
+    const longest = Math.max(0, ...run.memberLanes.map((name) => name.length));
+    const gutter = Math.min(Math.max(narrow ? 54 : 64, longest * 6.5 + 12), width / 3);
     const top = 46;  // for the names of broken rules
     const lane = 74;  // room for three rows of labels below a broker
-    const lanes = top + run.brokers * lane + 100;
+    const member = 28;
+    const lanes = top + run.brokers * lane + run.memberLanes.length * member + 100;
     return {width, gutter, top, lane, lanes, right: width - 12,
-        y: (node) => top + 14 + node * lane};
+        y: (node) => top + 14 + node * lane,
+        memberY: (row) => top + 86 + run.brokers * lane + row * member};
 }
 
 /// Reserves left..right in the first row of labels where it fits; returns that row, or -1.
@@ -113,6 +116,42 @@ class Drawing {
                 this.add("text", {class: "role", x: left + 3, y: y(node) - 8}, label);
             }
         }
+    }
+
+    /// Draws a lane for each member of a group, with its generations, joins and commits.
+    members(groupSteps) {
+        const {memberY, gutter, right} = this.layout;
+        this.run.memberLanes.forEach((lane, row) => {
+            const y = memberY(row);
+            this.add("text", {x: 2, y: y + 4}, lane);
+            this.add("path", {class: "no-replica", d: `M${gutter},${y}H${right}`});
+            for (const span of assignmentsOf(this.run, lane, this.view.partition)) {
+                const left = Math.max(this.x(span.from), gutter);
+                const end = Math.min(this.x(span.to), right);
+                if (end <= left) {
+                    continue;
+                }
+                const colour = `term${span.generation % termColours}`;
+                this.add("path", {class: `${span.owns ? "owns" : "member"} ${colour}`,
+                    d: `M${left},${y}H${end}`});
+                const label = [`generation ${span.generation}`, `${span.generation}`]
+                    .find((one) => end - left > one.length * 6.5 + 6);
+                if (label) {
+                    this.add("text", {class: "role generation", x: left + 3, y: y - 8}, label);
+                }
+            }
+        });
+        for (const one of groupSteps.filter((step) => this.shows(step.at, step.at))) {
+            const [x, y] = [this.x(one.at), memberY(this.run.memberLanes.indexOf(one.lane))];
+            if (one.kind === "join") {
+                this.path("join", `M${x - 4},${y}a4,4 0 1 0 8,0a4,4 0 1 0 -8,0z`);
+            } else if (one.kind === "commit" || one.kind === "delete_group") {
+                this.path(`commit ${one.outcome}`, `M${x},${y + 4}l4,4l-4,4l-4,-4z`);
+            } else if (one.kind === "leave" && one.outcome === "info") {
+                this.path("gone", `M${x - 4},${y - 4}l8,8m0,-8l-8,8`);
+            }
+        }
+        this.flush();
     }
 
     flights(things) {
@@ -335,12 +374,13 @@ class Drawing {
     }
 }
 
-/// view: {from, to, positions, partition, flights, disk, stations, moments, event}.
+/// view: {from, to, positions, partition, flights, disk, stations, moments, groupSteps, event}.
 function draw(run, width, view) {
     const drawing = new Drawing(run, layoutOf(run, width), view);
     drawing.phases(view.moments.filter((one) => one.change === "phase"));
     drawing.flights(view.flights);
     drawing.lanes();
+    drawing.members(view.groupSteps);
     drawing.life(view.stations);
     drawing.disk(view.disk);
     drawing.violations(view.moments.filter((one) => one.change === "violation"));

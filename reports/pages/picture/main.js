@@ -132,8 +132,10 @@ class Picture {
         const moments = this.run.moments.filter((one) => one.change !== "committed" && here(one) &&
             (one.partition === partition || !["became_leader", "stepped_down", "serving"].includes(
                 one.change)));
+        const groupSteps = this.run.groupSteps.filter((one) => one.kind === "assign" ||
+            one.partitions.length === 0 || one.partitions.includes(partition));
         this.visible = new Uint8Array(this.run.numbers.length);
-        for (const kind of [flights, disk, stations, moments]) {
+        for (const kind of [flights, disk, stations, moments, groupSteps]) {
             for (const one of kind) {
                 this.visible[one.at] = 1;
                 if (one.until > 0) {
@@ -143,7 +145,8 @@ class Picture {
         }
         this.visible[this.choice.event] = 1;
         const positions = positionsOf(this.run, this.visible, scale);
-        this.view = {flights, disk, stations, moments, partition, positions, from: 0, to: 1};
+        this.view = {flights, disk, stations, moments, groupSteps, partition, positions, from: 0,
+            to: 1};
     }
 
     /// The range of events around the selected one; undefined if the whole run should be shown.

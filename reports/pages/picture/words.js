@@ -68,6 +68,7 @@ function thingText(run, thing, at) {
     switch (thing.type) {
     case "flight": return flightText(run, thing, at);
     case "station": return stationText(run, thing);
+    case "group": return thing.text;
     case "disk": return `the disk of n${thing.node} has ${run.partitions[thing.partition]} ` +
         `written up to entry ${thing.written}, synced up to ${thing.synced}`;
     default: return momentText(run, thing);
