@@ -140,6 +140,15 @@ LogEnds ask_ends(rd_kafka_t* client, const std::string& topic, std::int32_t part
     return ends;
 }
 
+void refresh_leaders(rd_kafka_t* client, const std::string& topic, int timeout_ms) {
+    KafkaTopic const handle{rd_kafka_topic_new(client, topic.c_str(), nullptr)};
+    const struct rd_kafka_metadata* answer = nullptr;
+    if (rd_kafka_metadata(client, 0, handle.get(), &answer, timeout_ms) ==
+        RD_KAFKA_RESP_ERR_NO_ERROR) {
+        rd_kafka_metadata_destroy(answer);
+    }
+}
+
 std::string milliseconds(std::int64_t nanoseconds) {
     return std::to_string(std::max<std::int64_t>(nanoseconds / 1'000'000, 1));
 }

@@ -66,6 +66,10 @@ struct LogEnds {
 LogEnds ask_ends(rd_kafka_t* client, const std::string& topic, std::int32_t partition,
                  int timeout_ms);
 
+/// Fetches the metadata of a topic. librdkafka does not do that by itself when ask_ends() has asked
+/// a former leader. Blocks for at most `timeout_ms`.
+void refresh_leaders(rd_kafka_t* client, const std::string& topic, int timeout_ms);
+
 /// Formats a duration as whole milliseconds, at least 1, for a setting of librdkafka.
 std::string milliseconds(std::int64_t nanoseconds);
 

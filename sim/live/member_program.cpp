@@ -435,6 +435,7 @@ private:
                 reporter_.tell({Kind::reset}, {{partition, offset}});
                 return offset;
             }
+            refresh_leaders(client_.get(), topic, request_timeout_ms);
         }
     }
 
