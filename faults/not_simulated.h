@@ -11,7 +11,7 @@ namespace brokersim {
 /// Faults that the simulator does not support.
 inline constexpr std::string_view not_simulated =
     "brokers or clients that lie, bit errors on the wire or in memory, brokers of mixed versions, "
-    "TCP congestion, DNS, TLS and authentication, transactions, consumer groups";
+    "TCP congestion, DNS, TLS and authentication, transactions";
 
 /// The above, plus the fault kinds that were never planned. planned: tells whether a kind was.
 template <class Planned>

@@ -68,8 +68,11 @@ Duration longest_batch(const MemberConfig& member) {
 
 bool GroupProgress::is_healthy(const MemberConfig& member) const {
     Duration const commit = longest_round(setting_) + setting_.network.largest_latency() * 2;
-    return std::max(member.heartbeat_every, longest_batch(member)) + commit <
-           member.session_timeout;
+    const broker::Tuning& tuning = setting_.config.tuning;
+    return longest_round(setting_) <
+               std::min(tuning.groups.commit_timeout, tuning.broker.request_timeout) &&
+           std::max(member.heartbeat_every, longest_batch(member)) + commit <
+               member.session_timeout;
 }
 
 Duration GroupProgress::bound() const {

@@ -1,9 +1,10 @@
 // GroupProgress: checks G4 once the faults are over. A group of healthy members becomes stable, and
 // handles and commits every partition to its end.
 //
-// A member is healthy if its timeouts fit the cluster and its own work: a heartbeat behind a commit
-// arrives within the session, and so does the end of a batch. The bound allows each phase of a few
-// rebalances to run into its timeout, and begins anew whenever a group gets further in a partition.
+// A member is healthy if its timeouts fit the cluster and its own work: the coordinator stores a
+// commit before it gives up, a heartbeat behind that commit arrives within the session, and so does
+// the end of a batch. The bound allows each phase of a few rebalances to run into its timeout, and
+// begins anew whenever a group gets further in a partition.
 #pragma once
 
 #include "sim/oracle/invariants/violation.h"

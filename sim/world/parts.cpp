@@ -35,6 +35,9 @@ Parts::Parts(const Setting& setting, const Checks& enabled, EventHandler& handle
                       return cluster[node - 1].scene(checks.violations().now());
                   }} {
     checks.violations().examine_with(post_mortem);
+    if (GroupChecks* const groups = checks.groups()) {
+        groups->log_to(setting.trace);
+    }
 }
 
 }  // namespace brokersim

@@ -7,7 +7,6 @@
 #include <fmt/core.h>
 
 #include <algorithm>
-#include <array>
 #include <set>
 
 namespace brokersim {
@@ -121,8 +120,6 @@ bool shows_generation(const GroupCall& call, const protocol::JoinGroupResponse& 
 
 bool describes(const protocol::DescribedGroup& described, const GroupView& group,
                std::int16_t version) {
-    constexpr std::array<std::string_view, 4> states{"Empty", "PreparingRebalance",
-                                                     "CompletingRebalance", "Stable"};
     constexpr std::int16_t version_of_instances = 4;
     auto const is_same = [&](const protocol::DescribedMember& shown, const MemberView& member) {
         return shown.id == member.id && shown.client_id == member.client &&
@@ -132,8 +129,7 @@ bool describes(const protocol::DescribedGroup& described, const GroupView& group
                 (std::ranges::equal(shown.assignment, member.assignment) &&
                  std::ranges::equal(shown.metadata, member.metadata_for(group.protocol))));
     };
-    return described.state ==
-               (group.exists() ? states.at(static_cast<std::size_t>(group.state)) : "Dead") &&
+    return described.state == state_name(group) &&
            (group.members.empty() || described.protocol_type == group.protocol_type) &&
            (group.state != GroupState::stable || described.protocol == group.protocol) &&
            std::ranges::equal(described.members, group.members, is_same);

@@ -13,6 +13,21 @@ namespace brokersim {
 namespace protocol = broker::protocol;
 using protocol::KafkaError;
 
+namespace {
+
+template <class Response>
+KafkaError first_error(const Response& response) {
+    if constexpr (requires { response.error; }) {
+        return response.error;
+    } else if constexpr (requires { response.groups; }) {
+        return response.groups.empty() ? KafkaError::none : response.groups[0].error;
+    } else {
+        return error_of(&response).value_or(KafkaError::none);
+    }
+}
+
+}  // namespace
+
 GroupChecks::GroupChecks(const Evidence& evidence, PartitionId offsets,
                          const broker::Tuning& tuning)
     : evidence_{evidence},
@@ -21,6 +36,13 @@ GroupChecks::GroupChecks(const Evidence& evidence, PartitionId offsets,
       commits_{evidence},
       generations_{evidence, commits_},
       brokers_(evidence.topics.brokers()) {}
+
+template <class Text>
+void GroupChecks::log(Text text) const {
+    if (trace_ != nullptr) {
+        trace_->line(text);
+    }
+}
 
 bool GroupChecks::is_of_lost_log(const LogPlace& place) const {
     return place.losses != losses_ || place.term < lineage_;
@@ -127,6 +149,14 @@ void GroupChecks::on_new_view(std::uint32_t node, const CoordinatorView& before,
         broker.groups.try_emplace(name, evidence_, tuning_, node, name,
                                   is_resumed ? group : before.group(name), now);
     }
+    for (const auto& [name, rules] : broker.groups) {
+        if (std::string const text = text_of(view.group(name));
+            text != text_of(before.group(name))) {
+            log([&, group = name] {
+                return fmt::format("n{} has group {}: {}", node, group, text);
+            });
+        }
+    }
     LogPlace const place{losses_, *view.term, ++clock_};
     if (is_of_lost_log(place)) {
         return;
@@ -194,6 +224,9 @@ std::string GroupChecks::check_answer(const GroupCall& call, ByteSpan body) {
             return;
         }
         if (broker::Result<Response> const answer = decode(body, call.header.api_version)) {
+            if (KafkaError const error = first_error(*answer); error != KafkaError::none) {
+                log([&] { return fmt::format("{} with {}", call.answered(), name_of(error)); });
+            }
             check(*answer);
         } else {
             report(call, "a response that cannot be read");

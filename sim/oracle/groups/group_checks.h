@@ -2,6 +2,7 @@
 // and G6. Nodes are numbered from 1, and times are those of the node's monotonic clock.
 #pragma once
 
+#include "sim/engine/trace.h"
 #include "sim/oracle/groups/commit_ledger.h"
 #include "sim/oracle/groups/generation_rules.h"
 #include "sim/oracle/groups/rebalance_rules.h"
@@ -19,6 +20,8 @@ public:
     /// offsets: the partition of `__consumer_offsets`.
     GroupChecks(const Evidence& evidence, PartitionId offsets, const broker::Tuning& tuning);
 
+    /// Adds the changes of groups, and the errors in answers, to the log of the run.
+    void log_to(Trace& trace) { trace_ = &trace; }
     /// The node's next step handles this request. Returns the number for on_response().
     [[nodiscard]] std::uint32_t on_arrival(std::uint32_t node,
                                            const broker::RequestReceived& request);
@@ -54,11 +57,14 @@ private:
     void check_deletion(const GroupCall& call,
                         const broker::protocol::DeleteGroupsResponse& answer);
     void report(const GroupCall& call, const std::string& wrong);
+    template <class Text>
+    void log(Text text) const;
     void end_call(std::uint32_t number, std::string_view member, Time now);
     /// Whether a legal loss has ended the log from which the call was answered.
     [[nodiscard]] bool is_of_lost_log(const LogPlace& place) const;
 
     Evidence evidence_;
+    Trace* trace_ = nullptr;
     PartitionId offsets_;
     broker::GroupTuning tuning_;
     CommitLedger commits_;

@@ -3,7 +3,10 @@
 
 #include "broker_core/groups/coordinator.h"
 
+#include <fmt/core.h>
+
 #include <algorithm>
+#include <array>
 #include <tuple>
 
 namespace brokersim {
@@ -53,6 +56,20 @@ KafkaError GroupView::refusal(std::string_view id, std::optional<std::string_vie
         return KafkaError::fenced_instance_id;
     }
     return of_generation == generation ? KafkaError::none : KafkaError::illegal_generation;
+}
+
+std::string_view state_name(const GroupView& group) {
+    constexpr std::array<std::string_view, 4> names{"Empty", "PreparingRebalance",
+                                                    "CompletingRebalance", "Stable"};
+    return group.exists() ? names.at(static_cast<std::size_t>(group.state)) : "Dead";
+}
+
+std::string text_of(const GroupView& group) {
+    std::string text = fmt::format("{}, generation {}", state_name(group), group.generation);
+    for (const MemberView& member : group.members) {
+        text += fmt::format(", {}{}", member.id, member.id == group.leader ? " (leader)" : "");
+    }
+    return text;
 }
 
 const GroupView& CoordinatorView::group(std::string_view name) const {

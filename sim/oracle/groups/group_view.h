@@ -55,6 +55,11 @@ struct GroupView {
                                                        std::int32_t of_generation) const;
 };
 
+/// Kafka's name of the state, such as "PreparingRebalance".
+[[nodiscard]] std::string_view state_name(const GroupView& group);
+/// For the log of a run: the state, the generation and the members.
+[[nodiscard]] std::string text_of(const GroupView& group);
+
 struct CoordinatorView {
     /// The term in which the broker serves the groups; nullopt: it serves none.
     std::optional<broker::Term> term;

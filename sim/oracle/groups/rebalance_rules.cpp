@@ -252,8 +252,14 @@ void RebalanceRules::check_admissions(const GroupView& before, const GroupView& 
 
 bool RebalanceRules::may_expire(const MemberView& member, const GroupView& before, Time now) const {
     const Session& session = sessions_.find(member.id)->second;
-    // A request waits for the log only so long.
-    bool const may_have_failed = before.is_formed() && now >= began_ + commit_timeout_;
+    // Once one request has waited too long for the log, all that wait fail.
+    auto const is_overdue = [&](const GroupCall* call) {
+        return now >= call->arrived_at + commit_timeout_;
+    };
+    bool const may_have_failed =
+        before.is_formed() && std::ranges::any_of(sessions_, [&](const auto& each) {
+            return std::ranges::any_of(each.second.unanswered, is_overdue);
+        });
     if ((!session.joins.empty() || !session.syncs.empty()) && !may_have_failed) {
         return false;
     }
@@ -334,10 +340,9 @@ void RebalanceRules::check_rebalance(const GroupView& before, const GroupView& a
     bool const rebalances = !after.is_formed() || after.generation != before.generation;
     if (need == (rebalances ? Need::no : Need::yes)) {
         report(rebalances ? "G5.needless" : "G5.missing", [&] {
-            return fmt::format(
-                rebalances ? "ended generation {}, though no member has come, gone or changed"
-                           : "kept generation {}, though a member has come, gone or changed",
-                before.generation);
+            return fmt::format("{} generation {}, though {} member has come, gone or changed",
+                               rebalances ? "ended" : "kept", before.generation,
+                               rebalances ? "no" : "a");
         });
     }
 }
