@@ -1,5 +1,6 @@
 // R29.aside: the peers return on older copies of their directories, against the manual, and lose
 // committed records. The broker that still has them says so, and keeps them in a file.
+#include "broker_core/groups/offset_table.h"
 #include "broker_core/partition/record_batch.h"
 #include "broker_core/protocol/frame.h"
 #include "broker_core/protocol/produce.h"
@@ -272,10 +273,14 @@ private:
 }  // namespace
 
 void restore_older_copies(Operator& op) {
-    if (op.plan.joined.empty()) {
+    std::vector<PartitionId> writable = op.plan.joined;
+    std::erase_if(writable, [&](PartitionId id) {
+        return op.topics().topic_of(id).name == broker::groups::offsets_topic;
+    });
+    if (writable.empty()) {
         return;
     }
-    PartitionId const partition = op.pick(op.plan.joined);
+    PartitionId const partition = op.pick(writable);
     OlderCopies copies{op, partition};
     if (!copies.form()) {
         return;
