@@ -53,8 +53,6 @@ public:
     }
     /// Whether the faults are over, and the cluster is to come to rest.
     [[nodiscard]] virtual bool is_settling() const { return false; }
-    /// A member's application has received records that were fetched earlier, under these terms.
-    virtual void on_records_used(const AnswerTerms& /*terms*/) {}
 
 private:
     const Scheduler& scheduler_;

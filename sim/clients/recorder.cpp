@@ -10,7 +10,8 @@ namespace brokersim {
 Recorder::Recorder(std::uint64_t run_id, const broker::Topics& topics, std::uint32_t clients)
     : run_id_{run_id},
       run_{history_.names.run(fmt::format("{:016x}", run_id))},
-      times_{topics.partitions().size()} {
+      times_{topics.partitions().size()},
+      losses_(topics.partitions().size()) {
     for (const broker::PartitionInfo& partition : topics.partitions()) {
         keys_.push_back(history_.names.key(topics.label(partition.id)));
     }
@@ -22,6 +23,11 @@ Recorder::Recorder(std::uint64_t run_id, const broker::Topics& topics, std::uint
                 history_.names.process((std::int64_t{client} + 1) * 1'000 + partition));
         }
     }
+}
+
+void Recorder::declare_loss(std::int64_t time, std::uint32_t partition, std::string_view reason) {
+    losses_[partition] = {losses(partition) + 1, reason};
+    repeat_loss(time, partition);
 }
 
 reports::ValueId Recorder::value_read(broker::ByteSpan value) {

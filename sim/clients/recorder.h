@@ -35,6 +35,17 @@ public:
     [[nodiscard]] reports::ProcessId poller(std::uint32_t client, std::uint32_t partition) const {
         return pollers_[client * keys_.size() + partition];
     }
+    /// Tells the judge that records of the partition may be lost legally. reason: a literal.
+    void declare_loss(std::int64_t time, std::uint32_t partition, std::string_view reason);
+    /// Counts the calls of declare_loss().
+    [[nodiscard]] std::uint64_t losses(std::uint32_t partition) const {
+        return losses_[partition].count;
+    }
+    /// Repeats the last declaration, so that it also covers a poll that has just returned records
+    /// which were fetched before it.
+    void repeat_loss(std::int64_t time, std::uint32_t partition) {
+        history_.budget_exceeded(time, keys_[partition], losses_[partition].reason);
+    }
     /// The id of a message of this run.
     reports::ValueId message(std::uint32_t producer, std::uint32_t sequence) {
         return history_.names.value(run_, producer, sequence);
@@ -46,12 +57,18 @@ public:
     reports::ValueId unreadable(std::uint64_t hash, std::size_t size_bytes);
 
 private:
+    struct Losses {
+        std::uint64_t count = 0;
+        std::string_view reason;
+    };
+
     std::uint64_t run_id_;
     reports::History history_;
     reports::RunId run_;
     RecordTimes times_;
     std::deque<AdminCall> calls_;
     std::vector<reports::KeyId> keys_;
+    std::vector<Losses> losses_;  // by partition
     std::vector<reports::ProcessId> processes_;
     std::vector<reports::ProcessId> pollers_;  // by client, then partition
 };

@@ -299,21 +299,18 @@ void ClientSet::on_response(const Work& work) {
     }
     successes_delivered_ += frame.successes;
     clients_[connection.client]->on_response(work.target, frame);
-    on_records_used(frame.terms);
-    for (const AnswerTerms& terms : frame.further) {
-        on_records_used(terms);
-    }
-}
-
-void ClientSet::on_records_used(const AnswerTerms& terms) {
     // After a legal loss, a former leader may still answer from the log that was replaced. The
     // records that it acknowledges or returns may be lost as well.
-    broker::PartitionId const partition{terms.partition};
-    if (terms.arrival_epoch >= 0 &&
-        terms.arrival_epoch <
-            static_cast<std::int64_t>(checks_.logs().lineage(partition).value())) {
-        setting_.declare_loss(partition);
-    }
+    auto const maybe_declare_loss = [this](const AnswerTerms& terms) {
+        broker::PartitionId const partition{terms.partition};
+        if (terms.arrival_epoch >= 0 &&
+            terms.arrival_epoch <
+                static_cast<std::int64_t>(checks_.logs().lineage(partition).value())) {
+            setting_.declare_loss(partition);
+        }
+    };
+    maybe_declare_loss(frame.terms);
+    std::for_each(frame.further.begin(), frame.further.end(), maybe_declare_loss);
 }
 
 void ClientSet::on_created(std::uint32_t partition) {

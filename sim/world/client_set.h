@@ -68,7 +68,6 @@ public:
     [[nodiscard]] bool was_deleted(std::uint32_t partition) const override;
     void happened(std::string_view event, std::uint32_t broker) override;
     [[nodiscard]] bool is_settling() const override { return setting_.phase >= Phase::settle; }
-    void on_records_used(const AnswerTerms& terms) override;
 
     // ClientControl
     [[nodiscard]] std::uint32_t count() const override {

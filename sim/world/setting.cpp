@@ -10,7 +10,7 @@ void Setting::declare_loss(broker::PartitionId partition) const {
     // so the cause must be disk damage beyond the budget.
     bool const synced = config.tuning.wal.durability == broker::Durability::fsync;
     std::string_view const reason = synced ? "damage" : reports::power_loss_reason;
-    recorder.history().budget_exceeded(now_ns(), recorder.key(partition.value()), reason);
+    recorder.declare_loss(now_ns(), partition.value(), reason);
 }
 
 void Setting::declare_leader(broker::PartitionId partition, std::uint32_t node,

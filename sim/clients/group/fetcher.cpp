@@ -25,6 +25,7 @@ Fetcher::Fetcher(const ClientConfig& config, const broker::Topics& topics, Clien
                  Recorder& recorder, GroupHistory& history, OffsetReset reset,
                  std::int32_t fetch_bytes)
     : Client{config, topics, port},
+      recorder_{recorder},
       history_{history},
       reset_{reset},
       fetch_bytes_{fetch_bytes},
@@ -80,7 +81,7 @@ std::optional<Fetcher::Batch> Fetcher::take(std::size_t most) {
     auto& [partition, state] = *at;
     last_taken_ = partition;
     Batch batch{partition, {}};
-    AnswerTerms const oldest = state.chunks.front().terms;
+    bool const may_be_lost = state.chunks.front().losses != recorder_.losses(partition);
     while (batch.records.size() < most && !state.chunks.empty()) {
         std::deque<reports::Record>& records = state.chunks.front().records;
         batch.records.push_back(records.front());
@@ -90,7 +91,9 @@ std::optional<Fetcher::Batch> Fetcher::take(std::size_t most) {
         }
     }
     history_.poll(partition, state.taken, batch.records);
-    port_.on_records_used(oldest);
+    if (may_be_lost) {
+        recorder_.repeat_loss(now().nanoseconds(), partition);
+    }
     state.taken = batch.records.back().offset + 1;
     return batch;
 }
@@ -141,6 +144,7 @@ void Fetcher::send_fetch(std::uint32_t broker, const std::vector<std::uint32_t>&
     name_parts(tag, partitions.size(), [&](RequestTag& part, std::size_t place) {
         Partition& state = partitions_.at(partitions[place]);
         state.request = part.correlation_id;
+        state.losses = recorder_.losses(partitions[place]);
         part.partition = partitions[place];
         part.fetch_offset = state.next.value();
     });
@@ -202,14 +206,12 @@ void Fetcher::answered(const Request& request, ByteSpan body) {
     is_fetching_[request.broker] = false;
     broker::Result<protocol::FetchResponse> const response =
         protocol::decode_fetch_response(body, request.tag.version);
-    for_each_part(request.tag, [&](const RequestTag& tag, std::size_t place) {
-        on_records(tag, part_about(response, topics_, tag.partition),
-                   place == 0 ? answer_->terms : answer_->further[place - 1]);
+    for_each_part(request.tag, [&](const RequestTag& tag, std::size_t) {
+        on_records(tag, part_about(response, topics_, tag.partition));
     });
 }
 
-void Fetcher::on_records(const RequestTag& tag, const protocol::FetchPartitionResponse* part,
-                         const AnswerTerms& terms) {
+void Fetcher::on_records(const RequestTag& tag, const protocol::FetchPartitionResponse* part) {
     Partition* const state = end_request(tag);
     if (state == nullptr) {
         return;
@@ -222,7 +224,8 @@ void Fetcher::on_records(const RequestTag& tag, const protocol::FetchPartitionRe
     fetched_.read(part->records, tag.fetch_offset, tag.fetch_offset);
     state->next = fetched_.position();
     if (!fetched_.records().empty()) {
-        state->chunks.push_back({{fetched_.records().begin(), fetched_.records().end()}, terms});
+        state->chunks.push_back(
+            {{fetched_.records().begin(), fetched_.records().end()}, state->losses});
     }
 }
 

@@ -42,13 +42,14 @@ private:
     /// The unread records of one response.
     struct Chunk {
         std::deque<reports::Record> records;
-        AnswerTerms terms;
+        std::uint64_t losses = 0;  // Recorder::losses() when the fetch was sent
     };
     struct Partition {
         std::optional<std::int64_t> next;  // the offset of the next fetch
         std::int64_t taken = 0;            // the application's position
         bool must_reset = false;
         std::int32_t request = 0;  // the correlation id of the one in flight; 0: none
+        std::uint64_t losses = 0;  // when that was sent
         Time retry_at;
         std::deque<Chunk> chunks;
     };
@@ -62,11 +63,11 @@ private:
     void send_reset(std::uint32_t broker, std::uint32_t partition);
     /// Ends the request for a partition. Returns nullptr if its answer is of no use any more.
     Partition* end_request(const RequestTag& tag);
-    void on_records(const RequestTag& tag, const broker::protocol::FetchPartitionResponse* part,
-                    const AnswerTerms& terms);
+    void on_records(const RequestTag& tag, const broker::protocol::FetchPartitionResponse* part);
     void on_reset(const RequestTag& tag, ByteSpan body);
     void on_error(std::uint32_t partition, std::optional<broker::protocol::KafkaError> error);
 
+    Recorder& recorder_;
     GroupHistory& history_;
     OffsetReset reset_;
     std::int32_t fetch_bytes_;
