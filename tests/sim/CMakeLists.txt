@@ -29,7 +29,7 @@ brokersim_test(test_sim SIM_HEADERS
             clients/batch_compression_test.cpp clients/send_history_test.cpp
             clients/retry_queue_test.cpp
             command/slab_arena_test.cpp oracle/offset_lookups_test.cpp
-            oracle/admin_rules_test.cpp
+            oracle/admin_rules_test.cpp oracle/group_rules_test.cpp clients/assignors_test.cpp
             oracle/in_sync_rule_test.cpp oracle/long_polls_test.cpp oracle/produce_waits_test.cpp
             oracle/watched_cluster.cpp ${PROJECT_SOURCE_DIR}/sim/command/planted.cpp
     LINK brokersim::command broker::compression)

@@ -35,6 +35,7 @@ GroupChecks::GroupChecks(const Evidence& evidence, PartitionId offsets,
       tuning_{tuning.groups},
       commits_{evidence},
       generations_{evidence, commits_},
+      resumed_{evidence, tuning.broker},
       brokers_(evidence.topics.brokers()) {}
 
 template <class Text>
@@ -53,6 +54,7 @@ void GroupChecks::on_loss() {
     lineage_ = evidence_.logs.lineage(offsets_);
     commits_.on_loss();
     generations_.on_loss();
+    resumed_.on_loss();
 }
 
 void GroupChecks::check_log_size(std::uint32_t node, const broker::Node& state) {
@@ -163,10 +165,13 @@ void GroupChecks::on_new_view(std::uint32_t node, const CoordinatorView& before,
     }
     if (is_resumed) {
         generations_.on_resumed(node, view, place);
-        return;
+        resumed_.on_resumed(node, view);
     }
     for (const auto& [name, rules] : broker.groups) {
-        generations_.on_change(node, place, name, before.group(name), view.group(name), call);
+        resumed_.on_change(place.term, name, view.group(name));
+        if (!is_resumed) {
+            generations_.on_change(node, place, name, before.group(name), view.group(name), call);
+        }
     }
 }
 
@@ -241,6 +246,8 @@ std::string GroupChecks::check_answer(const GroupCall& call, ByteSpan body) {
     on(protocol::decode_sync_group_response, [&](const auto& answer) {
         if (counts && answer.error == KafkaError::none) {
             generations_.on_synced(call, answer.assignment);
+            resumed_.on_told(call, call.member(),
+                             std::get<protocol::SyncGroupRequest>(call.request).generation);
         }
         compare(answer);
     });
@@ -273,6 +280,7 @@ std::string GroupChecks::check_join(const GroupCall& call,
     }
     if (!is_of_lost_log(call.place)) {
         generations_.on_joined(call, answer);
+        resumed_.on_told(call, answer.member, answer.generation);
     }
     return std::string{answer.member};
 }

@@ -6,6 +6,7 @@
 #include "sim/oracle/groups/commit_ledger.h"
 #include "sim/oracle/groups/generation_rules.h"
 #include "sim/oracle/groups/rebalance_rules.h"
+#include "sim/oracle/groups/resumed_groups.h"
 
 #include <cstdint>
 #include <map>
@@ -69,6 +70,7 @@ private:
     broker::GroupTuning tuning_;
     CommitLedger commits_;
     GenerationRules generations_;
+    ResumedGroups resumed_;
     std::vector<Broker> brokers_;               // by node - 1
     std::map<std::uint32_t, GroupCall> calls_;  // the unanswered ones
     std::uint32_t arrivals_ = 0;

@@ -98,11 +98,7 @@ Need need_of_return(const MemberView& old, const MemberView& returned, const Gro
 RebalanceRules::RebalanceRules(const Evidence& evidence, const broker::GroupTuning& tuning,
                                std::uint32_t node, std::string name, const GroupView& view,
                                Time now)
-    : Checker{evidence},
-      initial_delay_{tuning.initial_delay},
-      commit_timeout_{tuning.commit_timeout},
-      node_{node},
-      name_{std::move(name)} {
+    : Checker{evidence}, tuning_{tuning}, node_{node}, name_{std::move(name)}, emptied_{now} {
     for (const MemberView& member : view.members) {
         sessions_[member.id] = {.earliest_start = now, .latest_start = now, .is_newcomer = false};
     }
@@ -118,6 +114,9 @@ void RebalanceRules::report(const char* id, Text text) {
 void RebalanceRules::on_step(const GroupView& before, const GroupView& after, const GroupCall* call,
                              Time now) {
     violations_.checked(Rule::g5);
+    emptied_ = before.members.empty() ? emptied_ : now;
+    may_have_offsets_ = may_have_offsets_ || after.has_offsets ||
+                        (call != nullptr && call->as<protocol::OffsetCommitRequest>() != nullptr);
     if (&before == &after && call == nullptr) {
         check_timeouts(after, now);
         return;
@@ -250,16 +249,9 @@ void RebalanceRules::check_admissions(const GroupView& before, const GroupView& 
     }
 }
 
-bool RebalanceRules::may_expire(const MemberView& member, const GroupView& before, Time now) const {
+bool RebalanceRules::may_expire(const MemberView& member, const GroupView& before,
+                                bool may_have_failed, Time now) const {
     const Session& session = sessions_.find(member.id)->second;
-    // Once one request has waited too long for the log, all that wait fail.
-    auto const is_overdue = [&](const GroupCall* call) {
-        return now >= call->arrived_at + commit_timeout_;
-    };
-    bool const may_have_failed =
-        before.is_formed() && std::ranges::any_of(sessions_, [&](const auto& each) {
-            return std::ranges::any_of(each.second.unanswered, is_overdue);
-        });
     if ((!session.joins.empty() || !session.syncs.empty()) && !may_have_failed) {
         return false;
     }
@@ -276,6 +268,14 @@ bool RebalanceRules::may_expire(const MemberView& member, const GroupView& befor
 bool RebalanceRules::check_removals(const GroupView& before, const GroupView& after,
                                     const GroupCall* call, Time now) {
     const JoinGroupRequest* const join = join_of(call);
+    // Once one request has waited too long for the log, all that wait fail.
+    auto const is_overdue = [&](const GroupCall* waiting) {
+        return now >= waiting->arrived_at + tuning_.commit_timeout;
+    };
+    bool const may_have_failed =
+        before.is_formed() && std::ranges::any_of(sessions_, [&](const auto& each) {
+            return std::ranges::any_of(each.second.unanswered, is_overdue);
+        });
     bool has_lost_member = false;
     for (const MemberView& member : before.members) {
         if (after.find(member.id) != nullptr) {
@@ -288,7 +288,7 @@ bool RebalanceRules::check_removals(const GroupView& before, const GroupView& af
                 return member_named(entry, before) == &member;
             });
         sessions_.try_emplace(member.id);
-        if (!returns && !leaves && !may_expire(member, before, now)) {
+        if (!returns && !leaves && !may_expire(member, before, may_have_failed, now)) {
             report("G5.removed", [&] {
                 return fmt::format(
                     "removed {} after {} ms of its session of {} ms, and no rebalance timeout "
@@ -349,7 +349,7 @@ void RebalanceRules::check_rebalance(const GroupView& before, const GroupView& a
 
 void RebalanceRules::begin_rebalance(const GroupView& before, const GroupView& after, Time now) {
     began_ = overdue_from_ = now;
-    settles_at_ = before.members.empty() ? now + initial_delay_ : now;
+    settles_at_ = before.members.empty() ? now + tuning_.initial_delay : now;
     shortest_timeout_ = longest_timeout_ = rebalance_timeout_of(after);
     for (auto& [id, session] : sessions_) {
         session.may_owe_sync_since = session.owes_sync_since = std::nullopt;
@@ -404,6 +404,10 @@ void RebalanceRules::check_timeouts(const GroupView& group, Time now) {
                     is_silent ? "whose session is over" : "which has sent no SyncGroup in time");
             });
         }
+    }
+    if (group.has_record && group.members.empty() && !may_have_offsets_ &&
+        now > emptied_ + tuning_.empty_retention) {
+        report("G5.kept", [] { return "keeps the generation, without members or offsets"; });
     }
     if (group.state != GroupState::preparing) {
         return;

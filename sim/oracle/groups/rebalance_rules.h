@@ -3,7 +3,8 @@
 //
 //   G5.admitted   a member appears or changes, and no JoinGroup says so
 //   G5.removed    a member goes before its session or a rebalance timeout is over
-//   G5.kept       a member stays beyond its session, or owes its SyncGroup beyond the timeout
+//   G5.kept       a member stays beyond its session, or owes its SyncGroup beyond the timeout; a
+//                 group without members and offsets stays beyond groups.empty_retention
 //   G5.needless   a rebalance begins though members and subscriptions are the same
 //   G5.missing    they change, or the leader asks for a rebalance, and none begins
 //   G5.early      a generation forms without the JoinGroup of a member
@@ -59,8 +60,9 @@ private:
     /// Returns whether a member has gone, other than by the return of its instance.
     bool check_removals(const GroupView& before, const GroupView& after, const GroupCall* call,
                         Time now);
+    /// may_have_failed: the requests that wait, because the log has not stored their generation.
     [[nodiscard]] bool may_expire(const MemberView& member, const GroupView& before,
-                                  Time now) const;
+                                  bool may_have_failed, Time now) const;
     void check_rebalance(const GroupView& before, const GroupView& after, const GroupCall* call,
                          bool has_lost_member);
     void begin_rebalance(const GroupView& before, const GroupView& after, Time now);
@@ -69,14 +71,15 @@ private:
     template <class Text>
     void report(const char* id, Text text);
 
-    Duration initial_delay_;
-    Duration commit_timeout_;
+    broker::GroupTuning tuning_;
     std::uint32_t node_;
     std::string name_;
     std::map<std::string, Session, std::less<>> sessions_;  // by member id
     Time began_;                                            // the present rebalance
-    Time overdue_from_;          // its timeout runs from here at the latest
-    Time settles_at_;            // it does not end before
+    Time overdue_from_;  // its timeout runs from here at the latest
+    Time settles_at_;    // it does not end before
+    Time emptied_;
+    bool may_have_offsets_ = false;
     Duration shortest_timeout_;  // bounds of the rebalance timeout, as members come and go
     Duration longest_timeout_;
 };

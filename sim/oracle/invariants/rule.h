@@ -258,7 +258,7 @@
 // G4  GroupProgress: sim/world/group_progress.h
 //     After the faults a group of healthy members becomes stable, and reads every partition to its
 //     end, in bounded time.
-// G5  RebalancesHaveCauses: rebalance_rules.h
+// G5  RebalancesHaveCauses: rebalance_rules.h, resumed_groups.h
 //     A coordinator admits members, removes them and rebalances exactly when a request or a timeout
 //     calls for it.
 // G6  GroupAnswers: group_answers.h

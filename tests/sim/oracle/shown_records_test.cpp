@@ -37,6 +37,21 @@ TEST_CASE("B21: a fetch that names another leader epoch is served", "[sim]") {
     CHECK(bench.fired("B21") == (beside != 0));
 }
 
+TEST_CASE("B22: an offset within the log is called out of range", "[sim]") {
+    Answering bench;
+    std::int64_t const offset = GENERATE(1, 2, 3);
+    RequestTag tag{.kind = RequestKind::fetch, .correlation_id = 1, .version = 11};
+    tag.fetch_offset = offset;
+    tag.watermark_floor = 2;
+    tag.floor_epoch = static_cast<std::int64_t>(bench.replica(1).raft().term().value());
+    protocol::FetchResponse response;
+    response.topics.push_back({"orders", {{.error = protocol::KafkaError::offset_out_of_range}}});
+
+    bench.send.on_response(1, tag, payload_of(response, 11), bench.node(1));
+
+    CHECK(bench.fired("B22") == (offset <= 2));
+}
+
 TEST_CASE("B7: a fetch returns another offset than requested, or a gap", "[sim]") {
     Answering bench;
     bench.settle();

@@ -1,0 +1,88 @@
+// Keeps the states of each group that the log may hold.
+#include "sim/oracle/groups/resumed_groups.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+
+namespace brokersim {
+namespace {
+
+/// An upper bound of the group's record.
+std::size_t record_bytes_of(const GroupView& group) {
+    constexpr std::size_t fixed_bytes = 64;
+    std::size_t bytes = fixed_bytes + group.leader.size();
+    for (const MemberView& member : group.members) {
+        bytes += fixed_bytes + member.id.size() + member.client.size() * 2 + member.host.size() +
+                 member.metadata_for(group.protocol).size() + member.assignment.size();
+    }
+    return bytes;
+}
+
+}  // namespace
+
+bool ResumedGroups::restores(const GroupView& resumed, const GroupView& former) const {
+    bool const is_stable = resumed.state == GroupState::stable;
+    auto const is_restored = [&](const MemberView& member) {
+        const MemberView* const was = former.find(member.id);
+        // The coordinator needs the subscription of a member that it may not ask again.
+        bool const needs_subscription = is_stable || member.instance;
+        return was != nullptr && was->instance == member.instance && was->client == member.client &&
+               was->host == member.host && was->session_timeout == member.session_timeout &&
+               was->rebalance_timeout == member.rebalance_timeout &&
+               (!is_stable || was->assignment == member.assignment) &&
+               (!needs_subscription || std::ranges::equal(was->metadata_for(former.protocol),
+                                                          member.metadata_for(resumed.protocol)));
+    };
+    if (resumed.generation != former.generation ||
+        !std::ranges::all_of(resumed.members, is_restored) ||
+        (!resumed.members.empty() && resumed.protocol_type != former.protocol_type)) {
+        return false;
+    }
+    bool const has_all = resumed.members.size() == former.members.size();
+    if (is_stable) {
+        return former.state == GroupState::stable && has_all && resumed.leader == former.leader &&
+               resumed.protocol == former.protocol;
+    }
+    // During a rebalance the former state also has newcomers, which no record holds.
+    return former.state == GroupState::preparing ||
+           (former.state != GroupState::stable && has_all) ||
+           record_bytes_of(former) > record_max_bytes_;
+}
+
+void ResumedGroups::on_resumed(std::uint32_t node, const CoordinatorView& view) {
+    for (const auto& [name, group] : groups_) {
+        const GroupView& resumed = view.group(name);
+        auto const explains = [&](const State& state) {
+            // A broker that loads slowly may be deposed already.
+            return state.term > view.term || restores(resumed, state.group);
+        };
+        violations_.checked(Rule::g5);
+        if (group.is_first_stored && std::ranges::none_of(group.states, explains)) {
+            violations_.add("G5.resumed", node, [&, &of = name, &states = group.states] {
+                return fmt::format("n{} resumed group {} as {}; its members last knew it as {}",
+                                   node, of, text_of(resumed), text_of(states.front().group));
+            });
+        }
+    }
+}
+
+void ResumedGroups::on_change(broker::Term term, const std::string& name, const GroupView& group) {
+    groups_[name].states.push_back({term, group});
+}
+
+void ResumedGroups::on_told(const GroupCall& call, std::string_view member,
+                            std::int32_t generation) {
+    Group& group = groups_[std::string{call.group()}];
+    bool const is_assigned = call.as<broker::protocol::SyncGroupRequest>() != nullptr;
+    auto const told = std::ranges::find_if(group.states, [&](const State& state) {
+        return state.group.generation == generation && state.group.find(member) != nullptr &&
+               (is_assigned ? state.group.state == GroupState::stable : state.group.is_formed());
+    });
+    if (told != group.states.end()) {
+        group.states.erase(group.states.begin(), told);
+        group.is_first_stored = true;
+    }
+}
+
+}  // namespace brokersim
