@@ -68,9 +68,7 @@ Duration longest_batch(const MemberConfig& member) {
 
 bool GroupProgress::is_healthy(const MemberConfig& member) const {
     Duration const commit = longest_round(setting_) + setting_.network.largest_latency() * 2;
-    const broker::Tuning& tuning = setting_.config.tuning;
-    return longest_round(setting_) <
-               std::min(tuning.groups.commit_timeout, tuning.broker.request_timeout) &&
+    return longest_round(setting_) < setting_.config.tuning.groups.commit_timeout &&
            std::max(member.heartbeat_every, longest_batch(member)) + commit <
                member.session_timeout;
 }
@@ -98,23 +96,36 @@ void GroupProgress::note_positions(std::uint32_t group, const Consumer& consumer
     }
 }
 
-std::optional<std::string> GroupProgress::check(const MemberSet& members,
-                                                const PartitionOffsets& ends,
-                                                Violations& violations) {
-    progress_at_ = progress_at_.value_or(setting_.now());
-    std::vector<Members> groups(setting_.config.groups.size());
-    for (const Member* const member : members.members()) {
-        groups[member->setup().config.group].push_back(member);
-        for (const std::unique_ptr<Consumer>& process : member->processes()) {
-            note_positions(member->setup().config.group, *process);
-        }
-    }
-    for (const Members& group : groups) {
-        if (!std::ranges::all_of(group, [this](const Member* member) {
-                return is_healthy(member->setup().config);
-            })) {
+void GroupProgress::begin(const MemberSet& members) {
+    groups_.resize(setting_.config.groups.size());
+    for (Member* const member : members.members()) {
+        std::uint32_t const group = member->setup().config.group;
+        auto const is_fit = [&](const MemberConfig& other) {
+            return other.group != group || is_healthy(other);
+        };
+        if (!std::ranges::all_of(setting_.config.members, is_fit)) {
+            member->stop();
             continue;
         }
+        member->resume();
+        member->resubscribe(std::nullopt);
+        member->start();
+        groups_[group].push_back(member);
+    }
+    std::erase(groups_, Members{});
+}
+
+std::optional<std::string> GroupProgress::check(const PartitionOffsets& ends,
+                                                Violations& violations) {
+    progress_at_ = progress_at_.value_or(setting_.now());
+    for (const Members& group : groups_) {
+        for (const Member* const member : group) {
+            for (const std::unique_ptr<Consumer>& process : member->processes()) {
+                note_positions(member->setup().config.group, *process);
+            }
+        }
+    }
+    for (const Members& group : groups_) {
         violations.checked(Rule::g4);
         std::optional<std::string> why = why_unstable(group);
         for (auto end = ends.begin(); !why && end != ends.end(); ++end) {

@@ -16,6 +16,7 @@
 #include <optional>
 #include <string>
 #include <utility>
+#include <vector>
 
 namespace brokersim {
 
@@ -23,10 +24,12 @@ class GroupProgress {
 public:
     explicit GroupProgress(const Setting& setting) : setting_{setting} {}
 
+    /// Lets every member run, unstalled, with its whole subscription. Stops the groups that have an
+    /// unhealthy member, since they may never come to rest.
+    void begin(const MemberSet& members);
     /// Why some group is not done yet; nullopt: all are. ends: the high watermark of each partition
     /// that can make progress.
-    [[nodiscard]] std::optional<std::string> check(const MemberSet& members,
-                                                   const PartitionOffsets& ends,
+    [[nodiscard]] std::optional<std::string> check(const PartitionOffsets& ends,
                                                    Violations& violations);
     /// The time by which the groups must be done, or get further. Requires a check().
     [[nodiscard]] Time deadline() const { return progress_at_.value() + bound(); }
@@ -37,6 +40,7 @@ private:
     void note_positions(std::uint32_t group, const Consumer& consumer);
 
     Setting setting_;
+    std::vector<std::vector<const Member*>> groups_;  // the healthy ones
     std::optional<Time> progress_at_;
     /// The highest position so far, by group and partition.
     std::map<std::pair<std::uint32_t, std::uint32_t>, std::int64_t> furthest_;

@@ -1,15 +1,7 @@
-// Acts on all members at once, and chooses the member that an administrator's request names.
+// Stops all members, and chooses the member that an administrator's request names.
 #include "sim/world/member_set.h"
 
 namespace brokersim {
-
-void MemberSet::heal() {
-    for (Member* const member : members_) {
-        member->resume();
-        member->resubscribe(std::nullopt);
-        member->start();
-    }
-}
 
 void MemberSet::stop() {
     for (Member* const member : members_) {

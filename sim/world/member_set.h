@@ -23,8 +23,6 @@ public:
           on_effective_{std::move(on_effective)} {}
 
     [[nodiscard]] const std::vector<Member*>& members() const { return members_; }
-    /// Lets every member run, unstalled, with its whole subscription.
-    void heal();
     void stop();
 
     // MemberControl

@@ -64,6 +64,9 @@ Time Settlement::new_deadline() const {
 
 void Settlement::begin() {
     deadline_ = new_deadline();
+    if (MemberSet* const members = clients_.members()) {
+        groups_.begin(*members);
+    }
     setting_.trace.line([&] {
         return fmt::format("-- settle deadline: {} ms", deadline_.nanoseconds() / 1'000'000);
     });
@@ -145,13 +148,14 @@ std::optional<Stuck> Settlement::unsettled() {
     if (std::optional<Stuck> refused = unacknowledged_message()) {
         return refused;
     }
+    // The replicas of the offsets become equal only once the members stop committing.
+    if (std::optional<Stuck> stalled = stalled_group()) {
+        return stalled;
+    }
     if (std::optional<Stuck> differ = differing_replicas()) {
         return differ;
     }
-    if (std::optional<Stuck> starved = starved_consumer()) {
-        return starved;
-    }
-    return stalled_group();
+    return starved_consumer();
 }
 
 std::optional<Stuck> Settlement::stalled_group() {
@@ -167,7 +171,7 @@ std::optional<Stuck> Settlement::stalled_group() {
             ends[partition] = leader.replica(PartitionId{partition})->high_watermark().value();
         }
     }
-    std::optional<std::string> why = groups_.check(*members, ends, checks_.violations());
+    std::optional<std::string> why = groups_.check(ends, checks_.violations());
     deadline_ = std::max(deadline_, groups_.deadline());
     return why ? std::optional{Stuck{"G4", std::move(*why)}} : std::nullopt;
 }

@@ -309,9 +309,6 @@ void World::heal() {
     if (AdminClient* const admin = parts_.clients.admin()) {
         admin->stop();
     }
-    if (MemberSet* const members = parts_.clients.members()) {
-        members->heal();
-    }
     parts_.settlement.begin();
 }
 
