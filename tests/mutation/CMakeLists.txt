@@ -31,7 +31,7 @@ endfunction()
 
 # The objects define every symbol of these libraries, so the linker never takes the originals.
 set(paths "")
-foreach(library broker_node broker_partition broker_raft broker_server broker_wal)
+foreach(library broker_groups broker_node broker_partition broker_raft broker_server broker_wal)
     get_target_property(folder ${library} SOURCE_DIR)
     get_target_property(sources ${library} SOURCES)
     list(TRANSFORM sources PREPEND ${folder}/)
