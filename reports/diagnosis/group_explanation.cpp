@@ -180,13 +180,13 @@ std::set<std::uint32_t> needed_ops(const Timeline& timeline, const GroupFocus& f
     std::map<std::pair<std::uint32_t, OpKind>, std::uint32_t> open;
     std::map<std::pair<std::uint32_t, OpKind>, std::uint32_t> progress;
     for (const GroupStep& step : timeline.group_steps) {
-        if (!is_of(timeline, step, focus)) {
-            continue;
-        }
         if (step.event <= focus.event && step.type == OpType::invoke) {
             open[{step.client, step.kind}] = step.op;
         } else if (step.event <= focus.event) {
             open.erase({step.client, step.kind});
+        }
+        if (!is_of(timeline, step, focus)) {
+            continue;
         }
         if (step.kind == OpKind::poll || step.kind == OpKind::handle) {
             progress[{step.client, step.kind}] = step.op;

@@ -70,6 +70,7 @@ constexpr std::array anomaly_advice{
            "if the member sought that offset, record \"assign\" with \"seek\"; if it is of another "
            "group, name that in its \"subscribe\""},
     Advice{Code::phantom_offset,
+           "a commit names the offset after the last record; "
            "if the client also commits on its own, say \"unknown\":[\"commits\"] in \"config\" of "
            "the header"},
     Advice{Code::two_owners,

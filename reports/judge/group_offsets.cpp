@@ -95,7 +95,8 @@ void GroupOffsets::add_write(KeyId key, OffsetWrite write) {
         history_.ops()[before->op].process != history_.ops()[write.op].process) {
         write.invoked = write.visible_from;
     }
-    write.may_reset = write.offset < tables_.keys[key].start ||
+    const KeyTable& table = tables_.keys[key];
+    write.may_reset = (table.drained() ? write.offset < table.start : history_.config.retention) ||
                       (write.author == Author::administrator &&
                        write.offset > logs_.end_before(key, write.invoked));
     partition.first_commit = std::min(partition.first_commit, write.acknowledged);

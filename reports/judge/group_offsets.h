@@ -18,7 +18,7 @@ public:
         poll,    // its first records
         reset,   // a `reset` op, so it found no offset or one that is out of range
     };
-    enum class Progress : std::uint8_t { none, has_received };
+    enum class Progress : std::uint8_t { not_started, has_received };
 
     GroupOffsets(const Tables& tables, const ReadableLogs& logs, const ConsumerGroup& group,
                  Findings& findings);

@@ -28,7 +28,7 @@ struct Cursor {
     bool was_replaced = false;  // another member owned the partition since its last poll
 };
 
-struct Partition {
+struct ReadPartition {
     RecordFates fates;
     ProcessId owner = none;  // the member that got it last
     std::int64_t generation = absent;
@@ -67,17 +67,17 @@ private:
         return tables_.roster.roles()[op.process];
     }
     Cursor& cursor(const History::Op& op, KeyId key) { return members_[op.process][key]; }
-    Partition& partition(KeyId key) {
+    ReadPartition& partition(KeyId key) {
         auto const found = partitions_.find(key);
         return found != partitions_.end()
                    ? found->second
-                   : partitions_.emplace(key, Partition{{tables_, logs_, key}}).first->second;
+                   : partitions_.emplace(key, ReadPartition{{tables_, logs_, key}}).first->second;
     }
     Origin explain(KeyId key, const OffsetRead& read, Source source) {
         using Progress = GroupOffsets::Progress;
         bool const is_started = partition(key).fates.has_received();
         return offsets_.explain(key, read, source,
-                                is_started ? Progress::has_received : Progress::none);
+                                is_started ? Progress::has_received : Progress::not_started);
     }
 
     void follow(const Call& call, const History::Op& op) {
@@ -132,7 +132,7 @@ private:
     }
 
     void take_over(KeyId key, ProcessId process, std::int64_t generation) {
-        Partition& taken = partition(key);
+        ReadPartition& taken = partition(key);
         bool const is_late = generation != absent && generation < taken.generation;
         if (!is_late || taken.is_vacant) {
             taken.owner = process;
@@ -196,7 +196,7 @@ private:
 
     /// The member begins at an offset, for the reason in its cursor.
     void begin(const History::Op& op, KeyId key, std::int64_t offset) {
-        Partition& read = partition(key);
+        ReadPartition& read = partition(key);
         read.fates.pass(offset, cursor(op, key).origin.skip);
         if (!role(op).assigns || read.owner == none) {
             take_over(key, op.process, absent);
@@ -226,7 +226,7 @@ private:
             settle(op, part.key, records.back().offset + 1);
         }
         const Cursor& held = cursor(op, part.key);
-        Partition& read = partition(part.key);
+        ReadPartition& read = partition(part.key);
         // A worker that never polls handles records for the owner.
         bool const is_zombie = held.next != absent && (read.owner != op.process || read.is_vacant);
         for (const Record& record : records) {
@@ -304,7 +304,7 @@ private:
     Findings& findings_;
     GroupOffsets offsets_;
     std::map<ProcessId, std::map<KeyId, Cursor>> members_;
-    std::map<KeyId, Partition> partitions_;
+    std::map<KeyId, ReadPartition> partitions_;
     std::set<std::string_view> subscribed_;
     std::set<KeyId> read_keys_;
     GroupAccount account_;
