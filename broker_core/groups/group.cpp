@@ -140,15 +140,15 @@ void Group::advance(const Step& step) {
     if (state_ == GroupState::preparing) {
         maybe_complete(step);
     }
-    bool const is_due =
-        state_ != GroupState::preparing && std::ranges::any_of(members(), &Member::waits);
-    if (is_due && record_ != Record::stored) {
-        store_by_ = std::min(store_by_, step.now + step.tuning.commit_timeout);
-        return;
-    }
-    store_by_ = Time::never();
-    if (is_due) {
+    bool const is_formed = state_ != GroupState::preparing;
+    if (is_formed && record_ == Record::stored) {
         answer_waiting(step);
+    }
+    for (Member& member : roster_.members()) {
+        bool const waits_for_log = is_formed && record_ != Record::stored && member.waits();
+        member.store_by = waits_for_log
+                              ? std::min(member.store_by, step.now + step.tuning.commit_timeout)
+                              : Time::never();
     }
 }
 
@@ -334,9 +334,12 @@ void Group::on_deadline(const Step& step) {
         kept_until_ = Time::never();
         return;
     }
-    if (store_by_ <= step.now) {
-        step.probes.reached(Probe::generation_not_stored);
-        refuse_waiting(step, KafkaError::coordinator_not_available);
+    for (Member& member : roster_.members()) {
+        if (member.store_by <= step.now) {
+            step.probes.reached(Probe::generation_not_stored);
+            member.refuse_joins(step, KafkaError::coordinator_not_available);
+            member.refuse_syncs(step, KafkaError::coordinator_not_available);
+        }
     }
     step.probes.reached(Probe::member_missed_sync, remove_if(step, [&](const Member& member) {
                             return !member.waits() && member.sync_by <= step.now;
@@ -351,13 +354,13 @@ Time Group::next_deadline() const {
     if (state_ == GroupState::empty) {
         return kept_until_;
     }
-    Time deadline = store_by_;
+    Time deadline = Time::never();
     bool all = true;
     for (const Member& member : members()) {
         all = all && member.has_joined();
-        if (!member.waits()) {
-            deadline = std::min({deadline, member.silent_until, member.sync_by});
-        }
+        deadline =
+            std::min(deadline, member.waits() ? member.store_by
+                                              : std::min(member.silent_until, member.sync_by));
     }
     return state_ == GroupState::preparing ? std::min(deadline, all ? settles_at_ : complete_by_)
                                            : deadline;

@@ -116,7 +116,6 @@ private:
     Record record_ = Record::stored;
     Time settles_at_;                   // a rebalance does not end before
     Time complete_by_ = Time::never();  // while preparing
-    Time store_by_ = Time::never();     // while requests wait for the log
     Time kept_until_ = Time::never();   // while empty
 };
 

@@ -36,22 +36,27 @@ void Member::update(JoinRequest request) {
 void Member::refuse_joins(const Step& step, KafkaError error) {
     for (const Caller& caller : std::exchange(joining, {})) {
         step.answers.joins.push_back(JoinAnswer{caller, error, knows_id ? id : std::string{}});
-        renew_session(step.now);
+        on_request_ended(step.now);
     }
 }
 
 void Member::refuse_syncs(const Step& step, KafkaError error) {
     for (const Caller& caller : std::exchange(syncing, {})) {
         step.answers.syncs.push_back(SyncAnswer{caller, error});
-        renew_session(step.now);
+        on_request_ended(step.now);
     }
 }
 
 void Member::drop_requests(Time now, ConnectionId closed) {
     auto const is_closed = [=](const Caller& caller) { return caller.connection == closed; };
     if (std::erase_if(joining, is_closed) + std::erase_if(syncing, is_closed) > 0) {
-        renew_session(now);
+        on_request_ended(now);
     }
+}
+
+void Member::on_request_ended(Time now) {
+    renew_session(now);
+    store_by = Time::never();
 }
 
 Member* Roster::find(std::string_view id) {

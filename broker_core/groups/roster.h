@@ -21,11 +21,12 @@ struct Member {
     Duration rebalance_timeout;
     std::vector<Protocol> protocols;
     Bytes assignment;
-    bool knows_id = false;         // an answer has told the client
-    bool in_generation = false;    // false: it has come since the present generation began
-    bool is_resumed = false;       // only the chosen one of its protocols is known
-    Time silent_until;             // its session ends then, unless it waits for an answer
-    Time sync_by = Time::never();  // it knows the generation, and has not asked for its assignment
+    bool knows_id = false;          // an answer has told the client
+    bool in_generation = false;     // false: it has come since the present generation began
+    bool is_resumed = false;        // only the chosen one of its protocols is known
+    Time silent_until;              // its session ends then, unless it waits for an answer
+    Time sync_by = Time::never();   // it knows the generation, and has not asked for its assignment
+    Time store_by = Time::never();  // its requests wait for the log, and are refused then
     // Requests that wait. A client may repeat one, and each then gets the same answer.
     std::vector<Caller> joining;
     std::vector<Caller> syncing;
@@ -44,6 +45,9 @@ struct Member {
     void refuse_joins(const Step& step, KafkaError error);
     void refuse_syncs(const Step& step, KafkaError error);
     void drop_requests(Time now, ConnectionId closed);
+
+private:
+    void on_request_ended(Time now);
 };
 
 class Roster {

@@ -56,6 +56,22 @@ TEST_CASE("stored generations: members are refused if the log takes too long", "
     CHECK(bench.synced().at(0).assignment == Bytes{std::byte{5}});
 }
 
+TEST_CASE("stored generations: each member waits a whole timeout for the log", "[groups]") {
+    Bench bench;
+    bench.log_works = false;
+    Caller const first = bench.join(1);
+    bench.pass(4_s);
+    bench.join(2);
+
+    bench.pass(4_s);
+
+    std::vector<JoinAnswer> const refused = bench.joined();
+    REQUIRE(refused.size() == 1);
+    CHECK(refused[0].to == first);
+    bench.log_works = true;
+    CHECK(bench.joined().at(0).error == KafkaError::none);
+}
+
 TEST_CASE("stored generations: a large one loses its details, never its number", "[groups]") {
     Tuning tuning;
     bool const has_room_for_members = GENERATE(false, true);
