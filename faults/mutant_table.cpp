@@ -7,9 +7,9 @@
 namespace brokersim {
 namespace {
 
-constexpr std::array table = {
+constexpr auto table = std::to_array<MutantRow>({
 #include "mutant_table.inc"
-};
+});
 
 }  // namespace
 
