@@ -14,7 +14,7 @@ brokersim_library(brokersim_oracle brokersim::oracle SIM_HEADERS
     SOURCES disk/owed_log.cpp disk/proven_frames.cpp disk/replica_files.cpp disk/unparsed_bytes.cpp
             groups/commit_ledger.cpp groups/generation_rules.cpp groups/group_answers.cpp
             groups/group_call.cpp groups/group_checks.cpp groups/group_view.cpp
-            groups/rebalance_rules.cpp groups/resumed_groups.cpp
+            groups/rebalance_rules.cpp groups/resumed_groups.cpp groups/rewrite_rule.cpp
             invariants/admin_answers.cpp invariants/newest_move.cpp
             invariants/compaction_backlog.cpp invariants/entry_rules.cpp invariants/fetch_limits.cpp
             invariants/idle_tails.cpp invariants/incoming_snapshots.cpp

@@ -42,8 +42,7 @@ std::optional<std::string> why_unread(const Members& members, std::uint32_t part
         return member->processes().front()->application().owned().contains(partition);
     });
     if (owner == members.end()) {
-        return fmt::format("no member of group {} owns {}", any.run.groups[any.config.group].name,
-                           label);
+        return fmt::format("no member owns {}", label);
     }
     const std::string& name = (*owner)->setup().name;
     const Consumer& consumer = *(*owner)->processes().front();
@@ -132,7 +131,8 @@ std::optional<std::string> GroupProgress::check(const PartitionOffsets& ends,
             why = why_unread(group, end->first, end->second);
         }
         if (why) {
-            return why;
+            const MemberSetup& any = group.front()->setup();
+            return fmt::format("in group {}, {}", any.run.groups[any.config.group].name, *why);
         }
     }
     return std::nullopt;

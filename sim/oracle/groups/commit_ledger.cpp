@@ -78,6 +78,18 @@ bool CommitLedger::has_offsets(std::string_view group) const {
            });
 }
 
+bool CommitLedger::has_offsets_at(std::string_view group, const LogPlace& place) const {
+    auto const at = groups_.find(group);
+    return at != groups_.end() && std::ranges::any_of(at->second, [&](const auto& partition) {
+               auto const next = partition.second.lower_bound(place);
+               if (next == partition.second.begin()) {
+                   return false;
+               }
+               const auto& [before, write] = *std::prev(next);
+               return before.term == place.term && write.value && write.confirmed_at;
+           });
+}
+
 void CommitLedger::on_fetched(const GroupCall& call, const protocol::OffsetFetchResponse& response,
                               std::uint64_t now) {
     const auto& fetch = std::get<protocol::OffsetFetchRequest>(call.request);

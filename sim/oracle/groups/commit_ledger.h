@@ -44,6 +44,9 @@ public:
 
     /// Whether every coordinator from now on must know an offset of the group.
     [[nodiscard]] bool has_offsets(std::string_view group) const;
+    /// Whether the coordinator of this place had appended a confirmed commit of the group before
+    /// it, and no deletion since.
+    [[nodiscard]] bool has_offsets_at(std::string_view group, const LogPlace& place) const;
 
 private:
     struct Value {

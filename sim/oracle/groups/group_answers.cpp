@@ -269,7 +269,8 @@ std::string wrong_in(const GroupCall& call, const protocol::ListGroupsResponse& 
         listed.insert(group.group);
     }
     auto const has_them = [&](const auto& view) {
-        return std::ranges::equal(listed, view->groups, {}, {},
+        return !view->is_loading &&
+               std::ranges::equal(listed, view->groups, {}, {},
                                   [](const auto& each) -> std::string_view { return each.first; });
     };
     return std::ranges::any_of(call.views_at_arrival(), has_them)

@@ -3,10 +3,12 @@
 
 #include "sim/clients/group/member_offsets.h"
 #include "sim/oracle/groups/group_answers.h"
+#include "sim/oracle/groups/rewrite_rule.h"
 
 #include <fmt/core.h>
 
-#include <set>
+#include <algorithm>
+#include <utility>
 
 namespace brokersim {
 
@@ -129,6 +131,12 @@ void GroupChecks::on_step(std::uint32_t node, const broker::Node& state, const b
     if (!before->term || before->term != broker.view->term) {
         return;
     }
+    auto const moves_start = [this](const broker::Fact& fact) {
+        return fact.kind == broker::FactKind::log_start && fact.partition == offsets_;
+    };
+    if (std::ranges::any_of(state.facts(), moves_start)) {
+        check_rewrite(node, *state.coordinator(), *state.replica(offsets_), evidence_.violations);
+    }
     for (auto& [name, rules] : broker.groups) {
         rules.on_step(before->group(name), broker.view->group(name),
                       call != nullptr && call->group() == name ? call : nullptr, now);
@@ -215,8 +223,11 @@ void GroupChecks::on_response(std::uint32_t number, ByteSpan payload, Time now) 
 
 void GroupChecks::report(const GroupCall& call, const std::string& wrong) {
     if (!wrong.empty()) {
-        evidence_.violations.add("G6", call.node,
-                                 [&] { return fmt::format("{} with {}", call.answered(), wrong); });
+        evidence_.violations.add("G6", call.node, [&] {
+            std::string const of =
+                call.group().empty() ? "" : fmt::format("in group {}, ", call.group());
+            return fmt::format("{}{} with {}", of, call.answered(), wrong);
+        });
     }
 }
 
@@ -313,6 +324,12 @@ void GroupChecks::check_deletion(const GroupCall& call,
         if (deleted.error == KafkaError::non_empty_group ||
             deleted.error == KafkaError::group_id_not_found) {
             commits_.on_outcome(call, deleted.group, CommitLedger::Outcome::refused, ++clock_);
+            if (deleted.error == KafkaError::group_id_not_found &&
+                commits_.has_offsets_at(deleted.group, call.place)) {
+                report(call,
+                       fmt::format("GROUP_ID_NOT_FOUND, after it had accepted a commit of group {}",
+                                   deleted.group));
+            }
         } else if (deleted.error == KafkaError::none && !is_of_lost_log(call.place)) {
             commits_.on_outcome(call, deleted.group, CommitLedger::Outcome::acknowledged, ++clock_);
             generations_.on_deleted(call, deleted.group);

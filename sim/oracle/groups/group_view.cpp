@@ -28,6 +28,12 @@ bool is_same(const GroupView& view, const broker::groups::Group& group) {
            std::ranges::equal(view.members, group.members(), {}, fields_of, fields_of);
 }
 
+bool is_loading(const broker::Node& node, broker::PartitionId offsets) {
+    const broker::Replica* const replica = node.replica(offsets);
+    return node.state() == broker::NodeState::running && replica != nullptr && replica->leads() &&
+           replica->watermark_known();
+}
+
 }  // namespace
 
 broker::ByteSpan MemberView::metadata_for(std::string_view protocol) const {
@@ -82,6 +88,7 @@ CoordinatorView view_of(const broker::Node& node, broker::PartitionId offsets) {
     CoordinatorView view;
     const broker::groups::Coordinator* const coordinator = node.coordinator();
     if (coordinator == nullptr || node.replica(offsets) == nullptr) {
+        view.is_loading = is_loading(node, offsets);
         return view;
     }
     view.term = node.replica(offsets)->raft().term();
@@ -106,7 +113,7 @@ bool is_current(const CoordinatorView& view, const broker::Node& node,
                 broker::PartitionId offsets) {
     const broker::groups::Coordinator* const coordinator = node.coordinator();
     if (coordinator == nullptr || node.replica(offsets) == nullptr) {
-        return !view.term;
+        return !view.term && view.is_loading == is_loading(node, offsets);
     }
     std::size_t records = 0;
     std::size_t with_offsets = 0;

@@ -63,6 +63,7 @@ struct GroupView {
 struct CoordinatorView {
     /// The term in which the broker serves the groups; nullopt: it serves none.
     std::optional<broker::Term> term;
+    bool is_loading = false;  // it leads the partition of offsets, and still reads it
     std::map<std::string, GroupView, std::less<>> groups;
 
     /// A group that does not exist is an empty one.

@@ -252,7 +252,7 @@
 //     while it has offsets.
 // G2  FormerMemberRefused: generation_rules.h
 //     A commit of a former member or generation is refused.
-// G3  CommitsSurvive: commit_ledger.h
+// G3  CommitsSurvive: commit_ledger.h, rewrite_rule.h
 //     An acknowledged commit or deletion survives whatever an acknowledged message survives, and no
 //     answer shows an older one.
 // G4  GroupProgress: sim/world/group_progress.h
