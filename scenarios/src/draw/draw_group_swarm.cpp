@@ -167,20 +167,25 @@ void administer(Episode& episode) {
     episode.administer(GroupAction::any);
 }
 
-/// Empties a group, because a coordinator deletes a group or sets its offsets only then. A failover
-/// may follow before the members return and fetch their offsets.
+/// Empties a group, because a coordinator deletes a group or sets its offsets only then. The
+/// administrator's requests may overlap, and a failover may follow before the members return.
 void empty_group(Episode& episode) {
-    bool const leaves = !episode.one_in(3);
-    // The coordinator waits out the session of a member that crashed, or that is static.
+    FaultKind const kind = episode.one_of({FaultKind::member_leave, FaultKind::member_leave,
+                                           FaultKind::member_crash, FaultKind::member_stall});
+    // The coordinator waits out the session of a member that does not leave, or that is static.
+    bool const is_quick = kind == FaultKind::member_leave && !episode.one_in(3);
     Duration const until_empty =
-        episode.draw_moment() + (leaves && !episode.one_in(3) ? Duration{} : episode.session());
+        episode.draw_moment() + (is_quick ? Duration{} : episode.session());
     Duration const until_failover = episode.draw_moment();
     Duration const rest = episode.draw_moment();
-    episode.strike_members(leaves ? FaultKind::member_leave : FaultKind::member_crash,
-                           until_empty + until_failover + rest + episode.session() / 4);
+    episode.strike_members(kind, until_empty + until_failover + rest + episode.session() / 4);
     episode.wait(until_empty + episode.session() / 8);
-    episode.administer(episode.one_of({GroupAction::delete_group, GroupAction::delete_group,
-                                       GroupAction::set_offsets, GroupAction::describe}));
+    for (int left = episode.one_of({1, 2, 4}); left > 0; --left) {
+        episode.administer(episode.one_of({GroupAction::delete_group, GroupAction::delete_group,
+                                           GroupAction::set_offsets, GroupAction::set_offsets,
+                                           GroupAction::wrong_join}));
+        episode.wait(episode.one_in(2) ? Duration{} : episode.draw_moment() / 10);
+    }
     episode.wait(until_failover);
     if (!episode.one_in(3)) {
         episode.strike_coordinator();

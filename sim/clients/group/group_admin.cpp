@@ -17,7 +17,7 @@ using reports::OpType;
 
 namespace {
 
-constexpr Duration poll_every{100'000'000};
+constexpr Duration poll_every{150'000'000};
 constexpr std::string_view missing_group = "nobody";
 
 constexpr auto own_error = [](const auto& response) { return response.error; };
@@ -93,11 +93,10 @@ void GroupAdmin::pump() {
 }
 
 void GroupAdmin::monitor() {
-    Job job{.group = static_cast<std::uint32_t>(polls_++ % run_.groups.size()),
-            .seed = random_.next()};
-    constexpr std::uint64_t lists_one_in = 4;
-    job.action = one_in(lists_one_in, random_) ? GroupAction::list : GroupAction::describe;
-    send(job);
+    Job const job{.group = static_cast<std::uint32_t>(polls_++ % run_.groups.size())};
+    link_.draw_versions(random_.next());
+    list(job);
+    describe(job, random_);
 }
 
 void GroupAdmin::send(const Job& job) {
@@ -281,8 +280,9 @@ void GroupAdmin::fetch_offsets(const Job& job, broker::Random& random,
 }
 
 void GroupAdmin::set_offsets(const Job& job, broker::Random& random) {
-    // As kafka-consumer-groups --reset-offsets --shift-by.
-    fetch_offsets(job, random, [this, job, random](PartitionOffsets found) mutable {
+    // As kafka-consumer-groups --reset-offsets, with --to-offset or --shift-by.
+    bool const shifts = one_in(2, random);
+    auto set = [this, job, random](PartitionOffsets found) mutable {
         constexpr std::int64_t most = 10;
         PartitionOffsets offsets;
         for (std::uint32_t const partition : partitions_) {
@@ -296,7 +296,12 @@ void GroupAdmin::set_offsets(const Job& job, broker::Random& random) {
         if (link_.is_ready()) {
             commit(job, offsets, {.id = "", .generation = -1}, random);
         }
-    });
+    };
+    if (shifts) {
+        fetch_offsets(job, random, set);
+    } else {
+        set({});
+    }
 }
 
 void GroupAdmin::commit(const Job& job, const PartitionOffsets& offsets, const MemberIdentity& as,
