@@ -96,6 +96,10 @@ TEST_CASE("library: a drawn plan can be written as a script", "[scenarios]") {
             pinned.faults.script.assign(run.plan.begin(), run.plan.end());
             pinned.cluster.brokers = Distribution::fixed(run.brokers);
             pinned.run.virtual_time = Distribution::fixed(run.virtual_time.nanoseconds());
+            if (!run.members.empty()) {
+                pinned.workload.members = Distribution::fixed(std::ssize(run.members));
+                pinned.workload.groups = Distribution::fixed(std::ssize(run.groups));
+            }
             // Behind them stand topics that the plan creates.
             for (std::size_t i = 0; i < pinned.cluster.topics.size(); ++i) {
                 pinned.cluster.topics[i].partitions = Distribution::fixed(run.topics[i].partitions);
@@ -115,7 +119,7 @@ TEST_CASE("library: names, paths and folders are found, typos get a suggestion",
 
     CHECK(find_scenario("chaos-3-leader-kill", roots).paths.size() == 1);
     CHECK(find_scenario(find_scenario("quick-swarm", roots).paths[0], {}).paths.size() == 1);
-    CHECK(find_scenario(BROKERSIM_LIBRARY_DIR "/base", {}).paths.size() == 4);
+    CHECK(find_scenario(BROKERSIM_LIBRARY_DIR "/base", {}).paths.size() == 5);
     CHECK(find_scenario("chaos-3-leader-kil", roots).error ==
           "no scenario, file or folder is called chaos-3-leader-kil; did you mean "
           "chaos-3-leader-kill?");
