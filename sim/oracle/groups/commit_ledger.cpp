@@ -54,6 +54,7 @@ void CommitLedger::on_outcome(const GroupCall& call, std::string_view group, Out
             writes.erase(at);
         } else if (at != writes.end()) {
             at->second.confirmed_at = at->second.confirmed_at.value_or(now);
+            at->second.is_acknowledged = true;
         }
     }
 }
@@ -124,8 +125,8 @@ void CommitLedger::check(const GroupCall& call, PartitionId partition,
     for (auto at = writes.rbegin(); at != writes.rend() && floor == nullptr; ++at) {
         auto& [place, write] = *at;
         oldest_match = is_shown(write) ? &write : oldest_match;
-        bool const is_ahead =
-            write.connection == call.connection && place.arrival < call.place.arrival;
+        bool const is_ahead = write.is_acknowledged && write.connection == call.connection &&
+                              place.arrival < call.place.arrival;
         if (write.confirmed_at && (*write.confirmed_at < call.place.arrival || is_ahead)) {
             floor = &write;
         }

@@ -3,7 +3,7 @@
 //
 // A write is confirmed once it is acknowledged, or an answer has shown it. An OffsetFetch must show
 // the last write that was confirmed before it arrived, or a later one that was not refused. On one
-// connection, an earlier request counts as confirmed before.
+// connection, the acknowledgement of an earlier request counts as coming before.
 //
 //   G3.older    the answer shows an older commit, or none
 //   G3.deleted  it shows a commit from before a confirmed deletion
@@ -58,6 +58,7 @@ private:
         std::optional<Value> value;  // nullopt: a deletion
         broker::ConnectionId connection;
         std::optional<std::uint64_t> confirmed_at;
+        bool is_acknowledged = false;
     };
     using Writes = std::map<LogPlace, Write>;
 
