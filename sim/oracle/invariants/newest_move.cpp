@@ -231,8 +231,10 @@ void NewestMove::check_pursued(std::uint32_t node, PartitionId partition,
     bool const was_paused = now - std::exchange(known.stepped_at, now) > lifetime_ / 2;
     const broker::Replica* const replica = state.replica(partition);
     broker::Node::Placement const view = state.placement_of(partition, now);
-    if (was_paused || state.state() != broker::NodeState::running || replica == nullptr ||
-        !replica->leads() || replica->records().ending() || view.leader.value() != node) {
+    // A notice of the deletion may reach a leader that has missed the entry which orders it.
+    if (was_paused || logs_.has_ended(partition) || state.state() != broker::NodeState::running ||
+        replica == nullptr || !replica->leads() || replica->records().ending() ||
+        view.leader.value() != node) {
         known.is_due = false;
         return;
     }
