@@ -15,6 +15,14 @@ namespace protocol = broker::protocol;
 
 namespace {
 
+Bytes versions_request(const RequestTag& tag, std::string_view software) {
+    Bytes frame;
+    protocol::append_request(frame, {tag.version, tag.correlation_id, std::nullopt},
+                             protocol::ApiVersionsRequest{.client_software_name = software,
+                                                          .client_software_version = "1"});
+    return frame;
+}
+
 /// Whether the broker offers every request in the version that the client uses.
 bool speaks_our_versions(ByteSpan body, const ClientVersions& versions) {
     broker::Result<protocol::ApiVersionsResponse> const response =
@@ -118,28 +126,19 @@ void Client::send_without_answer(std::uint32_t broker, const RequestTag& tag, By
 }
 
 void Client::on_connected(std::uint32_t connection) {
-    if (Link* const link = link_of(connection)) {
-        link->connect_deadline = Time::never();
-        ask_versions(*link);
-        pump();
+    Link* const link = link_of(connection);
+    if (link == nullptr) {
+        return;
     }
-}
-
-void Client::ask_versions(Link& link) {
+    link->connect_deadline = Time::never();
     // Every Kafka client begins a new connection with an ApiVersions request (KIP-35, KIP-511).
     RequestTag tag;
     tag.kind = RequestKind::api_versions;
     tag.correlation_id = next_correlation();
     tag.version = config_.versions.api_versions;
-    Bytes frame;
-    protocol::append_request(frame,
-                             protocol::RequestInfo{.api_version = tag.version,
-                                                   .correlation_id = tag.correlation_id,
-                                                   .client_id = std::nullopt},
-                             protocol::ApiVersionsRequest{.client_software_name = config_.software,
-                                                          .client_software_version = "1"});
-    link.requests.push_back(Request{tag, now() + config_.request_timeout});
-    port_.send(*link.connection, tag, std::move(frame));
+    link->requests.push_back(Request{tag, now() + config_.request_timeout});
+    port_.send(connection, tag, versions_request(tag, config_.software));
+    pump();
 }
 
 void Client::break_link(Link& link, bool close) {
@@ -215,7 +214,9 @@ void Client::on_response(std::uint32_t connection, const FrameInFlight& answer) 
             break_link(*link, true);
         }
     } else if (request.tag.kind == RequestKind::metadata) {
-        read_metadata(frame->body, request.tag.version);
+        metadata_asked_ = false;
+        cluster_.on_answer(frame->body, request.tag.version);
+        metadata_retry_at_ = now() + backoff();
     } else {
         answered(request, frame->body);
     }
@@ -264,15 +265,6 @@ inline void Client::ask_metadata() {
                              request);
     metadata_asked_ = true;
     send(cluster_.contact(), tag, config_.request_timeout, std::move(frame));
-}
-
-void Client::read_metadata(ByteSpan body, std::int16_t version) {
-    metadata_asked_ = false;
-    if (!cluster_.read(body, version) || cluster_.lacks_leaders()) {
-        // This broker may not know every leader yet, so the client asks the next broker.
-        cluster_.next_contact();
-    }
-    metadata_retry_at_ = now() + backoff();
 }
 
 void Client::pump() {

@@ -142,9 +142,7 @@ private:
         broker::Fifo<Request> requests;
     };
 
-    void ask_versions(Link& link);
     void ask_metadata();
-    void read_metadata(ByteSpan body, std::int16_t version);
     void break_link(Link& link, bool close);
     [[nodiscard]] Link* link_of(std::uint32_t connection);
     [[nodiscard]] Time next_deadline() const;

@@ -52,6 +52,12 @@ bool MetadataCache::read(ByteSpan body, std::int16_t version) {
     return true;
 }
 
+void MetadataCache::on_answer(ByteSpan body, std::int16_t version) {
+    if (!read(body, version) || lacks_leaders()) {
+        next_contact();
+    }
+}
+
 void MetadataCache::next_contact() {
     contact_ = (contact_ + 1) % topics_.brokers();
 }

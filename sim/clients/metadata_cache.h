@@ -36,6 +36,8 @@ public:
     [[nodiscard]] bool lacks_leaders() const { return lacking_ > 0; }
     /// Fills in unknown leaders from a metadata response. Returns false if it cannot be decoded.
     bool read(ByteSpan body, std::int16_t version);
+    /// Reads the contact's response, and moves on to the next broker unless all leaders are known.
+    void on_answer(ByteSpan body, std::int16_t version);
 
     void use(std::uint32_t partition) { set(partition, true, leaders_[partition]); }
     void stop_using(std::uint32_t partition) { set(partition, false, std::nullopt); }

@@ -1,6 +1,6 @@
 brokersim_library(brokersim_world brokersim::world SIM_HEADERS
     SOURCES accounting.cpp administrator.cpp announcements.cpp catch_up_rule.cpp check_place.cpp
-            client_set.cpp group_progress.cpp member_set.cpp
+            client_roster.cpp client_set.cpp group_progress.cpp member_set.cpp
             cluster.cpp delivery.cpp disk_drain.cpp disk_schedule.cpp disks.cpp drills.cpp
             error_rules.cpp full_disk_rule.cpp healed_core.cpp host.cpp lost_majority.cpp
             machines.cpp manifest_rule.cpp memory_rule.cpp metadata_rule.cpp outcome.cpp parts.cpp

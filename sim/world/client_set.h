@@ -1,19 +1,12 @@
-// ClientSet: the producers, consumers and members of a run, the client that looks up offsets, the
-// harness's own settle producer and final reader, the administrators' clients, and their
-// connections.
+// ClientSet: connects the clients of a run to the network, the rules and the faults.
 #pragma once
 
-#include "sim/clients/admin_client.h"
-#include "sim/clients/prober.h"
-#include "sim/clients/producer.h"
-#include "sim/clients/reader.h"
 #include "sim/faults/client_control.h"
-#include "sim/world/member_set.h"
+#include "sim/world/client_roster.h"
 #include "sim/world/run_checks.h"
 #include "sim/world/setting.h"
 
 #include <cstdint>
-#include <memory>
 #include <optional>
 #include <vector>
 
@@ -33,23 +26,23 @@ public:
 
     /// Starts all clients.
     void begin();
-    [[nodiscard]] const std::vector<Producer*>& producers() const { return producers_; }
-    [[nodiscard]] const std::vector<Reader*>& consumers() const { return consumers_; }
+    [[nodiscard]] const std::vector<Producer*>& producers() const { return clients_.producers; }
+    [[nodiscard]] const std::vector<Reader*>& consumers() const { return clients_.consumers; }
     /// Stops all clients except the final reader. Unanswered messages are recorded with an unknown
     /// outcome, and later responses are ignored.
     void stop();
     /// The producer that sends one message per partition once the faults are over.
-    [[nodiscard]] Producer& settle_producer() { return *settle_producer_; }
-    [[nodiscard]] const Producer& settle_producer() const { return *settle_producer_; }
+    [[nodiscard]] Producer& settle_producer() { return *clients_.settle_producer; }
+    [[nodiscard]] const Producer& settle_producer() const { return *clients_.settle_producer; }
     /// The final reader, which reads every partition to its end once the cluster has settled.
-    [[nodiscard]] Reader& drain() { return *drain_; }
-    [[nodiscard]] const Reader& drain() const { return *drain_; }
+    [[nodiscard]] Reader& drain() { return *clients_.drain; }
+    [[nodiscard]] const Reader& drain() const { return *clients_.drain; }
     /// nullptr unless a fault of the plan sends_requests().
-    [[nodiscard]] AdminClient* admin() { return admin_; }
+    [[nodiscard]] AdminClient* admin() { return clients_.admin; }
     /// nullptr unless the run has consumer groups.
-    [[nodiscard]] MemberSet* members() { return members_ ? &*members_ : nullptr; }
+    [[nodiscard]] MemberSet* members() { return clients_.members ? &*clients_.members : nullptr; }
 
-    void on_timer(std::uint32_t client) { clients_[client]->on_timer(); }
+    void on_timer(std::uint32_t client) { clients_.all[client]->on_timer(); }
     void on_connected(std::uint32_t connection);
     void on_closed(std::uint32_t connection);
     void on_response(const Work& work);
@@ -70,20 +63,14 @@ public:
     [[nodiscard]] bool is_settling() const override { return setting_.phase >= Phase::settle; }
 
     // ClientControl
-    [[nodiscard]] std::uint32_t count() const override {
-        return static_cast<std::uint32_t>(clients_.size());
-    }
+    [[nodiscard]] std::uint32_t count() const override { return clients_.count(); }
     [[nodiscard]] std::uint32_t producers_count() const override {
-        return static_cast<std::uint32_t>(producers_.size());
+        return static_cast<std::uint32_t>(clients_.producers.size());
     }
     std::uint32_t break_connections(std::uint32_t client, std::optional<ResetPoint> point,
                                     broker::Random& random) override;
 
 private:
-    void add_producers();
-    void add_consumers();
-    void add_own_clients();
-
     Setting setting_;
     RunChecks& checks_;
     const Cluster& cluster_;
@@ -91,19 +78,9 @@ private:
     const ProgressRule& progress_;
     FaultEngine& faults_;
     Announcements& announcements_;
-    std::vector<std::unique_ptr<Endpoint>> clients_;
-    std::vector<Producer*> producers_;  // the workload's producers, without the settle producer
-    std::vector<Reader*> consumers_;
-    Producer* settle_producer_ = nullptr;
-    Reader* drain_ = nullptr;
-    Prober* prober_ = nullptr;  // nullptr: no client looks up offsets
-    AdminClient* admin_ = nullptr;
-    std::optional<MemberSet> members_;
+    ClientRoster clients_;
     std::optional<Time> calm_since_;
     std::uint64_t successes_delivered_ = 0;
 };
-
-/// How many clients a run has, the harness's own included.
-std::uint32_t clients_of(const RunConfig& config);
 
 }  // namespace brokersim

@@ -11,7 +11,7 @@
 
 namespace brokersim {
 
-/// ClientSet owns the clients.
+/// ClientRoster owns the clients.
 class MemberSet final : public MemberControl {
 public:
     /// on_effective: gets the element of a fault once a broker has answered its request.

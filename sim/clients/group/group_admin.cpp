@@ -18,7 +18,7 @@ using reports::OpType;
 namespace {
 
 constexpr Duration poll_every{150'000'000};
-constexpr std::string_view missing_group = "nobody";
+constexpr std::string_view missing_group = "missing";
 
 constexpr auto own_error = [](const auto& response) { return response.error; };
 constexpr auto first_group_error = [](const auto& response) {
@@ -174,7 +174,7 @@ void GroupAdmin::remove_member(const Job& job, broker::Random& random) {
 
 void GroupAdmin::send_wrong_request(const Job& job, broker::Random& random) {
     MemberIdentity as = job.member;
-    // Either the member's previous generation, or the present one with an id that nobody has.
+    // Either the member's previous generation, or the present one with an id that no member has.
     if (one_in(2, random)) {
         --as.generation;
     } else {

@@ -53,7 +53,7 @@ public:
     /// Whether the consumer should prepare for a rebalance, and then call join().
     [[nodiscard]] bool wants_join() const { return must_join_ && step_ == Step::none; }
     void join(PartitionSet owned);
-    /// Ends the membership. A static member tells nobody (KIP-345).
+    /// Ends the membership. A static member sends no LeaveGroup (KIP-345).
     void leave();
     /// A member that withholds its SyncGroup goes on sending heartbeats.
     void withhold_sync(bool withholds) { withholds_sync_ = withholds; }
