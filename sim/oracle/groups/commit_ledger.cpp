@@ -94,6 +94,13 @@ bool CommitLedger::has_offsets_at(std::string_view group, const LogPlace& place)
 void CommitLedger::on_fetched(const GroupCall& call, const protocol::OffsetFetchResponse& response,
                               std::uint64_t now) {
     const auto& fetch = std::get<protocol::OffsetFetchRequest>(call.request);
+    auto const is_current = [&](const auto& view) { return view->term >= call.committed_term; };
+    if (std::ranges::none_of(call.views, is_current)) {
+        violations_.add("G3.deposed", call.node, [&] {
+            return fmt::format("{} with the offsets of group {}, though term {} had begun",
+                               call.answered(), fetch.group, call.committed_term.value());
+        });
+    }
     for (const broker::PartitionInfo& info : topics_.partitions()) {
         const auto* const shown = part_about(&response, topics_, info.id.value());
         std::string_view const name = topics_.topic_of(info.id).name;

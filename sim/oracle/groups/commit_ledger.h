@@ -7,6 +7,7 @@
 //
 //   G3.older    the answer shows an older commit, or none
 //   G3.deleted  it shows a commit from before a confirmed deletion
+//   G3.deposed  its broker had a successor that could accept commits before the request arrived
 //   G3.foreign  it shows what no accepted commit has said
 #pragma once
 

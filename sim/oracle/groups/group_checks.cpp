@@ -92,6 +92,10 @@ std::uint32_t GroupChecks::on_arrival(std::uint32_t node, const broker::RequestR
     GroupCall& call = calls_.try_emplace(++arrivals_, node, request).first->second;
     call.views.push_back(broker.view);
     call.place = {losses_, broker.view->term.value_or(broker::Term{}), ++clock_};
+    const InfoLog& committed = evidence_.logs.committed(offsets_);
+    if (const EntryInfo* const last = committed.at(committed.last_index())) {
+        call.committed_term = last->term;
+    }
     broker.arriving = &call;
     if (broker.view->term) {
         commits_.on_arrival(call);
@@ -176,7 +180,7 @@ void GroupChecks::on_new_view(std::uint32_t node, const CoordinatorView& before,
         resumed_.on_resumed(node, view);
     }
     for (const auto& [name, rules] : broker.groups) {
-        resumed_.on_change(place.term, name, view.group(name));
+        resumed_.on_change(place, name, view.group(name));
         if (!is_resumed) {
             generations_.on_change(node, place, name, before.group(name), view.group(name), call);
         }
@@ -333,6 +337,7 @@ void GroupChecks::check_deletion(const GroupCall& call,
         } else if (deleted.error == KafkaError::none && !is_of_lost_log(call.place)) {
             commits_.on_outcome(call, deleted.group, CommitLedger::Outcome::acknowledged, ++clock_);
             generations_.on_deleted(call, deleted.group);
+            resumed_.on_deleted(call, deleted.group);
         }
     }
     report(call, wrong_in(call, answer));

@@ -55,34 +55,45 @@ void ResumedGroups::on_resumed(std::uint32_t node, const CoordinatorView& view) 
         const GroupView& resumed = view.group(name);
         auto const explains = [&](const State& state) {
             // A broker that loads slowly may be deposed already.
-            return state.term > view.term || restores(resumed, state.group);
+            return state.place.term > view.term || restores(resumed, state.group);
         };
         violations_.checked(Rule::g5);
         if (group.is_first_stored && std::ranges::none_of(group.states, explains)) {
             violations_.add("G5.resumed", node, [&, &of = name, &states = group.states] {
-                return fmt::format("n{} resumed group {} as {}; its members last knew it as {}",
-                                   node, of, text_of(resumed), text_of(states.front().group));
+                return fmt::format("n{} resumed group {} as {}; clients last knew it as {}", node,
+                                   of, text_of(resumed), text_of(states.front().group));
             });
         }
     }
 }
 
-void ResumedGroups::on_change(broker::Term term, const std::string& name, const GroupView& group) {
-    groups_[name].states.push_back({term, group});
+void ResumedGroups::on_change(const LogPlace& place, const std::string& name,
+                              const GroupView& group) {
+    groups_[name].states.push_back({place, group});
+}
+
+template <class IsTold>
+void ResumedGroups::Group::begin_at(IsTold is_told) {
+    if (auto const told = std::ranges::find_if(states, is_told); told != states.end()) {
+        states.erase(states.begin(), told);
+        is_first_stored = true;
+    }
 }
 
 void ResumedGroups::on_told(const GroupCall& call, std::string_view member,
                             std::int32_t generation) {
-    Group& group = groups_[std::string{call.group()}];
     bool const is_assigned = call.as<broker::protocol::SyncGroupRequest>() != nullptr;
-    auto const told = std::ranges::find_if(group.states, [&](const State& state) {
+    groups_[std::string{call.group()}].begin_at([&](const State& state) {
         return state.group.generation == generation && state.group.find(member) != nullptr &&
                (is_assigned ? state.group.state == GroupState::stable : state.group.is_formed());
     });
-    if (told != group.states.end()) {
-        group.states.erase(group.states.begin(), told);
-        group.is_first_stored = true;
-    }
+}
+
+void ResumedGroups::on_deleted(const GroupCall& call, std::string_view name) {
+    groups_[std::string{name}].begin_at([&](const State& state) {
+        return state.place > call.place && state.place.term == call.place.term &&
+               !state.group.has_record;
+    });
 }
 
 }  // namespace brokersim

@@ -48,7 +48,7 @@ struct Groups {
     std::uint64_t clock = 0;
 
     static CoordinatorView serving(const GroupView& group, std::uint64_t term = 1) {
-        return {Term{term}, {{billing, group}}};
+        return {.term = Term{term}, .groups = {{billing, group}}};
     }
     LogPlace next_place(std::uint64_t term = 1) { return {0, Term{term}, ++clock}; }
 
@@ -253,8 +253,8 @@ TEST_CASE_METHOD(Rebalances, "G5: a generation forms when all have joined", "[or
 
 TEST_CASE_METHOD(Groups, "G5: a new coordinator keeps an assigned generation", "[oracle]") {
     ResumedGroups rules{cluster.evidence(), {}};
-    rules.on_change(Term{1}, billing, group_of(GroupState::completing, 1, {"a"}));
-    rules.on_change(Term{1}, billing, group_of(GroupState::stable, 1, {"a"}));
+    rules.on_change(next_place(), billing, group_of(GroupState::completing, 1, {"a"}));
+    rules.on_change(next_place(), billing, group_of(GroupState::stable, 1, {"a"}));
     rules.on_told(arrive(protocol::JoinGroupRequest{.group = billing}), "a", 1);
     CoordinatorView const without_assignment =
         serving(group_of(GroupState::preparing, 1, {"a"}), 2);
