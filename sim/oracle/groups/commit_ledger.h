@@ -5,6 +5,7 @@
 // the last write that was confirmed before it arrived, or a later one that was not refused. On one
 // connection, the acknowledgement of an earlier request counts as coming before.
 //
+//   G3.early    a write is acknowledged before its first entry is committed
 //   G3.older    the answer shows an older commit, or none
 //   G3.deleted  it shows a commit from before a confirmed deletion
 //   G3.deposed  its broker had a successor that could accept commits before the request arrived
@@ -31,7 +32,9 @@ class CommitLedger : Checker {
 public:
     enum class Outcome : std::uint8_t { acknowledged, refused };
 
-    explicit CommitLedger(const Evidence& evidence) : Checker{evidence} {}
+    /// offsets: the partition of `__consumer_offsets`.
+    CommitLedger(const Evidence& evidence, PartitionId offsets)
+        : Checker{evidence}, offsets_{offsets} {}
 
     /// Notes the writes of an OffsetCommit or DeleteGroups request.
     void on_arrival(const GroupCall& call);
@@ -66,6 +69,7 @@ private:
     void check(const GroupCall& call, PartitionId partition,
                const broker::protocol::FetchedOffset& shown, std::uint64_t now);
 
+    PartitionId offsets_;
     /// By group and partition.
     std::map<std::string, std::map<PartitionId, Writes>, std::less<>> groups_;
 };

@@ -66,8 +66,9 @@ struct GroupCall {
     broker::protocol::RequestHeader header;
     Request request;
     LogPlace place;
-    broker::Term committed_term;  // of the last committed entry of the offsets, at the arrival
-    broker::Time arrived_at;      // by the broker's monotonic clock
+    broker::Term committed_term;   // of the last committed entry of the offsets, at the arrival
+    broker::LogIndex first_entry;  // that the step of its arrival appended there; 0: none
+    broker::Time arrived_at;       // by the broker's monotonic clock
     /// Each state of the broker from the arrival on.
     std::vector<std::shared_ptr<const CoordinatorView>> views;
     std::size_t views_of_arrival = 1;

@@ -35,7 +35,7 @@ GroupChecks::GroupChecks(const Evidence& evidence, PartitionId offsets,
     : evidence_{evidence},
       offsets_{offsets},
       tuning_{tuning.groups},
-      commits_{evidence},
+      commits_{evidence, offsets},
       generations_{evidence, commits_},
       resumed_{evidence, tuning.broker},
       brokers_(evidence.topics.brokers()) {}
@@ -126,6 +126,10 @@ void GroupChecks::on_step(std::uint32_t node, const broker::Node& state, const b
     if (call != nullptr) {
         call->views_of_arrival = call->views.size();
         call->arrived_at = now;
+        auto const accepted = std::ranges::find_if(state.facts(), [this](const broker::Fact& fact) {
+            return fact.kind == broker::FactKind::accepted && fact.partition == offsets_;
+        });
+        call->first_entry = accepted != state.facts().end() ? accepted->index : LogIndex{};
         auto const pending = broker.pending_ids.find(call->member());
         if (pending != broker.pending_ids.end()) {
             call->names_pending_id = now < pending->second;

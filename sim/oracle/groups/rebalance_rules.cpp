@@ -100,7 +100,8 @@ RebalanceRules::RebalanceRules(const Evidence& evidence, const broker::GroupTuni
                                Time now)
     : Checker{evidence}, tuning_{tuning}, node_{node}, name_{std::move(name)}, emptied_{now} {
     for (const MemberView& member : view.members) {
-        sessions_[member.id] = {.earliest_start = now, .latest_start = now, .is_newcomer = false};
+        sessions_[member.id] = {
+            .earliest_start = now, .latest_start = now, .is_newcomer = false, .is_resumed = true};
     }
     begin_rebalance(view, view, now);
 }
@@ -179,6 +180,7 @@ void RebalanceRules::note_request(const GroupView& before, const GroupView& afte
     }
     if (joins) {
         session.may_owe_sync_since = session.may_owe_sync_since.value_or(now);
+        session.is_resumed = false;
         session.knows_id = !join->member.empty();
     }
     if (syncs) {
@@ -330,7 +332,9 @@ void RebalanceRules::check_rebalance(const GroupView& before, const GroupView& a
             // The leader assigns partitions to the ids that it was told.
             need = old != nullptr ? Need::either : Need::yes;
         }
-    } else if (join != nullptr) {
+    } else if (join != nullptr && std::ranges::any_of(sessions_, [](const auto& of) {
+                   return of.second.is_resumed;
+               })) {
         need = Need::either;  // a resumed group must first learn its members' other protocols
     } else if (call != nullptr && call->member() == before.leader &&
                call->as<protocol::SyncGroupRequest>() != nullptr &&

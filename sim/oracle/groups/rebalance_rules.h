@@ -50,6 +50,7 @@ private:
         std::vector<const GroupCall*> unanswered;  // its JoinGroup and SyncGroup requests
         bool is_newcomer = true;                   // it has been in no generation
         bool knows_id = true;
+        bool is_resumed = false;  // it has sent this coordinator no JoinGroup
         std::optional<Time> may_owe_sync_since;
         std::optional<Time> owes_sync_since;
     };

@@ -43,7 +43,7 @@ GroupView group_of(GroupState state, std::int32_t generation, const std::vector<
 /// Makes requests that reach n1 in term 1, each on a connection of its own.
 struct Groups {
     test::WatchedCluster cluster{1, 0, 1};
-    CommitLedger commits{cluster.evidence()};
+    CommitLedger commits{cluster.evidence(), PartitionId{0}};
     std::deque<GroupCall> calls;
     std::uint64_t clock = 0;
 
@@ -194,6 +194,18 @@ TEST_CASE_METHOD(Groups, "G3: an answer confirms a commit for later requests onl
 
     show(fetch(), 3);
     CHECK(broken() == "G3.older");
+}
+
+TEST_CASE_METHOD(Groups, "G3: a commit is acknowledged once its entry is committed", "[oracle]") {
+    std::uint64_t const entry = GENERATE(1U, 2U);
+    cluster.elect(1);
+    GroupCall& call = commit(3);
+    call.place.term = cluster.replica(1).raft().term();
+    call.first_entry = LogIndex{entry};
+
+    end(call);
+
+    CHECK(broken() == (entry == 1 ? "" : "G3.early"));
 }
 
 TEST_CASE_METHOD(Groups, "G3: a deletion holds until a legal loss", "[oracle]") {
