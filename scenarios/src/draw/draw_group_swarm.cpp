@@ -145,13 +145,16 @@ void disturb_rebalance(Episode& episode) {
         episode.await(episode.strike_coordinator(), event);
         return;
     }
-    FaultKind const kind =
-        episode.one_of({FaultKind::member_crash, FaultKind::member_leave, FaultKind::member_stall,
-                        FaultKind::member_stall, FaultKind::member_resubscribe});
+    FaultKind const kind = episode.one_of({FaultKind::member_crash, FaultKind::member_crash,
+                                           FaultKind::member_leave, FaultKind::member_stall,
+                                           FaultKind::member_stall, FaultKind::member_resubscribe});
     Element& element =
         episode.strike_member(kind, episode.one_of({MemberPhase::joining, MemberPhase::syncing}));
     if (kind == FaultKind::member_stall && element.phase == MemberPhase::joining) {
         element.part = episode.one_of({StallPart::process, StallPart::sync, StallPart::sync});
+    }
+    if (kind == FaultKind::member_crash && episode.one_in(2)) {
+        element.lasts = episode.draw_moment();  // a static member returns within its session
     }
 }
 
@@ -165,6 +168,9 @@ void isolate_member(Episode& episode) {
 
 void administer(Episode& episode) {
     episode.administer(GroupAction::any);
+    // The monitor lists and describes groups anyway, but sends nothing wrong.
+    episode.administer(GroupAction::wrong_join);
+    episode.administer(GroupAction::wrong_join);
 }
 
 /// Empties a group, because a coordinator deletes a group or sets its offsets only then. The
@@ -186,7 +192,7 @@ void empty_group(Episode& episode) {
                                            GroupAction::wrong_join}));
         episode.wait(episode.one_in(2) ? Duration{} : episode.draw_moment() / 10);
     }
-    episode.wait(until_failover);
+    episode.wait(episode.one_in(3) ? Duration{} : until_failover);
     if (!episode.one_in(3)) {
         episode.strike_coordinator();
     }
