@@ -102,12 +102,20 @@ private:
             bool has_generations = false;  // they are appended again, too
         };
         std::optional<Rewrite> rewrite;
-        /// The log up to each index has the changes of generations up to this revision.
-        std::deque<std::pair<LogIndex, std::uint64_t>> revisions;
+        struct Append {
+            LogIndex last;
+            std::uint64_t revision = 0;  // of the coordinator, which these entries store
+            Time at;
+        };
+        std::deque<Append> appends;  // the uncommitted ones
+        /// The log is so far behind that a further record might time out too. Retries would then
+        /// add records faster than it commits them, and no request would ever succeed again.
+        bool is_congested = false;
     };
 
     /// nullptr unless this broker leads the offsets partition.
     [[nodiscard]] Replica* leader() const;
+    [[nodiscard]] bool takes_records(const Replica& replica) const;
     bool load_offsets(Replica& replica);  // returns whether it has reached the commit index
     void apply_offsets(ByteSpan batch);
     void maybe_rewrite_offsets(Instant now, Replica& replica);
