@@ -22,7 +22,6 @@ ClientSet::ClientSet(const Setting& setting, RunChecks& checks, const Cluster& c
       cluster_{cluster},
       lives_{lives},
       progress_{progress},
-      faults_{faults},
       announcements_{announcements},
       clients_{setting, *this,
                [&faults](std::uint32_t element) { faults.mark_effective(element); }} {}

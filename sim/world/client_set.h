@@ -76,7 +76,6 @@ private:
     const Cluster& cluster_;
     const TopicLives& lives_;
     const ProgressRule& progress_;
-    FaultEngine& faults_;
     Announcements& announcements_;
     ClientRoster clients_;
     std::optional<Time> calm_since_;
