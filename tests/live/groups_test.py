@@ -75,9 +75,13 @@ class TestBothWorlds(Groups):
 class TestMembers(Groups):
     @pytest.mark.parametrize("assignor", ["range", "round_robin", "cooperative"])
     def test_graceful_hand_over(self, assignor):
-        """Automatic commits at each revocation leave nothing to repeat."""
+        """Automatic commits at each revocation leave nothing to repeat.
+
+        No periodic commit is due: one that crosses a cooperative rebalance is rightly refused, and
+        librdkafka then gives up its partitions without a commit.
+        """
         self.live(grouped(lasting("member_leave", "member(billing/2)", "2s"), assignor=assignor,
-                          commit="auto"), "--keep")
+                          commit="auto", commit_every="1m"), "--keep")
         assert self.ops("leave", "billing/2.1")
         assert ["orders/0", "orders/1"] in self.assignments("billing/1.1")
         assert len(self.handled()) == len(set(self.handled())) == 402
