@@ -183,7 +183,10 @@ public:
         memberships_.on_assign(op.process, position);
     }
 
-    void on_assign(const History::Op& op) { positions_.drop(tables_.history, op); }
+    void on_assign(const History::Op& op) {
+        // J13: a key that stays keeps its position, unless the consumer seeks.
+        positions_.drop(tables_.history, op);
+    }
 
 private:
     /// Whether a rebalance may have happened between two records that a consumer received.
