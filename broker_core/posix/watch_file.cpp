@@ -4,8 +4,11 @@
 #include "broker_core/base/hash.h"
 
 #include <cerrno>
+#include <cstddef>
 #include <cstring>
 #include <fcntl.h>
+#include <set>
+#include <span>
 #include <sys/mman.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -14,13 +17,17 @@
 namespace broker::posix {
 namespace {
 
-std::uint64_t layout_of_this_build() {
-    std::uint64_t layout = probe_count;
-    for (std::string_view const name : probe_names) {
+/// The layout of a build that has only the first `count` probes.
+std::uint64_t layout_of(std::size_t count) {
+    std::uint64_t layout = count;
+    for (std::string_view const name : std::span{probe_names}.first(count)) {
         layout = fold64(layout, hash_text(name));
     }
     return layout;
 }
+
+// The file of an earlier build is shorter. The rest of its page reads as counts of zero.
+static_assert(sizeof(Watched) <= 4096);
 
 ErrorCode code_of(int number) {
     return number == ENOSPC   ? ErrorCode::no_space
@@ -37,7 +44,7 @@ int give_size(int file) {
 int check_size(int file) {
     struct stat about{};
     bool const whole =
-        ::fstat(file, &about) == 0 && about.st_size >= static_cast<off_t>(sizeof(Watched));
+        ::fstat(file, &about) == 0 && std::cmp_greater(about.st_size, offsetof(Watched, probes));
     return whole ? 0 : ENOENT;
 }
 
@@ -71,16 +78,22 @@ WatchFile::~WatchFile() {
 }
 
 void WatchFile::show(const Probes& probes, bool accepts_clients) {
-    static std::uint64_t const layout = layout_of_this_build();
+    static std::uint64_t const layout = layout_of(probe_count);
     shared_->layout = layout;
     shared_->accepts_clients = accepts_clients ? 1 : 0;
     shared_->probes = probes;
 }
 
 bool WatchFile::read(Watched& into) const {
-    static std::uint64_t const layout = layout_of_this_build();
+    static std::set<std::uint64_t> const layouts = [] {
+        std::set<std::uint64_t> known;
+        for (std::size_t count = 1; count <= probe_count; ++count) {
+            known.insert(layout_of(count));
+        }
+        return known;
+    }();
     std::memcpy(&into, shared_, sizeof into);
-    return into.layout == layout;
+    return layouts.contains(into.layout);
 }
 
 }  // namespace broker::posix

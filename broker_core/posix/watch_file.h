@@ -1,7 +1,8 @@
 // WatchFile: what a broker process shows to a program that watches it, in a file both map.
 //
-// The file outlives a killed process, so the counts of its last moments can still be read. Only
-// programs of one build understand each other: the layout follows the list of probes.
+// The file outlives a killed process, so the counts of its last moments can still be read. The
+// layout follows the list of probes. A reader understands earlier builds as long as new probes are
+// added at the end of that list.
 #pragma once
 
 #include "broker_core/base/probes.h"
@@ -31,7 +32,7 @@ public:
     ~WatchFile();
 
     void show(const Probes& probes, bool accepts_clients);
-    /// Nothing: the process has shown nothing, or belongs to another build.
+    /// Nothing: the process has shown nothing, or has probes that this build lacks.
     [[nodiscard]] bool read(Watched& into) const;
 
 private:
