@@ -29,7 +29,7 @@
 
 namespace broker::groups {
 
-/// What another coordinator needs to resume a group.
+/// The stored state from which the next coordinator resumes a group.
 struct Generation {
     std::int32_t number = 0;
     std::string protocol_type;
@@ -74,7 +74,7 @@ public:
     bool take_change();
     void on_stored(const Step& step);
 
-    /// Of an empty group: the end of groups.empty_retention, if that is still ahead.
+    /// An empty group's deadline is the end of groups.empty_retention, if that is still ahead.
     [[nodiscard]] Time next_deadline() const;
     [[nodiscard]] GroupState state() const { return state_; }
     /// The number of the last generation that began; 0: none has.

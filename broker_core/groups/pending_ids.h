@@ -18,8 +18,8 @@ namespace broker::groups {
 
 class PendingIds {
 public:
-    /// An id expires early once so many later ones were given out, in all groups together. Its
-    /// consumer then asks for another one.
+    /// Maximum pending ids, over all groups. Beyond it the oldest id expires early, and its
+    /// consumer asks for another one.
     static constexpr std::size_t ids_max = 10'000;
 
     void add(Time now, std::string_view group, const std::string& id, Duration lifetime);

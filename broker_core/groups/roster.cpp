@@ -10,7 +10,7 @@
 namespace broker::groups {
 namespace {
 
-/// What a Member or a JoinRequest takes in the member list, whichever protocol the group chooses.
+/// The most bytes that a Member or a JoinRequest takes in the member list, under any protocol.
 template <class Consumer>
 std::size_t listed_bytes(std::string_view id, const Consumer& consumer) {
     constexpr std::size_t lengths_bytes = 8;  // of the id, the instance id and the metadata
