@@ -93,6 +93,23 @@ Need need_of_return(const MemberView& old, const MemberView& returned, const Gro
                : Need::either;
 }
 
+/// Whether the leader of a stable group sends an assignment with a partition that no member owns,
+/// as one does that has returned and knows of new partitions (KAFKA-13435).
+bool proposes_more(const GroupCall& call, const GroupView& group, const broker::Topics& topics) {
+    const auto* const sync = call.as<protocol::SyncGroupRequest>();
+    if (sync == nullptr || group.state != GroupState::stable || sync->member != group.leader ||
+        group.refusal(sync->member, sync->instance, sync->generation) != KafkaError::none) {
+        return false;
+    }
+    PartitionSet owned;
+    for (const MemberView& member : group.members) {
+        owned.merge(decode_assignment(member.assignment, topics));
+    }
+    return std::ranges::any_of(sync->assignments, [&](const protocol::AssignedMember& each) {
+        return !std::ranges::includes(owned, decode_assignment(each.assignment, topics));
+    });
+}
+
 }  // namespace
 
 RebalanceRules::RebalanceRules(const Evidence& evidence, const broker::GroupTuning& tuning,
@@ -336,10 +353,8 @@ void RebalanceRules::check_rebalance(const GroupView& before, const GroupView& a
                    return of.second.is_resumed;
                })) {
         need = Need::either;  // a resumed group must first learn its members' other protocols
-    } else if (call != nullptr && call->member() == before.leader &&
-               call->as<protocol::SyncGroupRequest>() != nullptr &&
-               before.state == GroupState::stable) {
-        need = Need::either;  // a leader that has returned may know of new partitions
+    } else if (call != nullptr && proposes_more(*call, before, topics_)) {
+        need = Need::yes;
     }
     bool const rebalances = !after.is_formed() || after.generation != before.generation;
     if (need == (rebalances ? Need::no : Need::yes)) {
