@@ -121,7 +121,7 @@ void reduce_member_noise(Candidates& candidates) {
         {&WorkloadSpec::assignor, &WorkloadSpec::member_client, &WorkloadSpec::static_member,
          &WorkloadSpec::session_timeout, &WorkloadSpec::max_poll_interval, &WorkloadSpec::commit,
          &WorkloadSpec::commit_every, &WorkloadSpec::offset_reset, &WorkloadSpec::poll_records,
-         &WorkloadSpec::join_after, &WorkloadSpec::handling_time});
+         &WorkloadSpec::join_after, &WorkloadSpec::handling_time, &WorkloadSpec::metadata_lag});
 }
 
 void reduce_cluster(Candidates& candidates) {

@@ -77,12 +77,15 @@ Duration GroupProgress::bound() const {
     // needs two rebalances.
     constexpr std::int64_t rebalances = 4;
     Duration longest;
+    Duration lag;
     for (const MemberConfig& member : setting_.config.members) {
         longest = std::max(
             longest, member.max_poll_interval + member.session_timeout * 2 + member.commit_every);
+        lag = std::max(lag, Duration{member.metadata_lag.largest()});
     }
-    return (longest + setting_.config.tuning.groups.initial_delay + harness_timeout(setting_)) *
-           rebalances;
+    return lag +
+           (longest + setting_.config.tuning.groups.initial_delay + harness_timeout(setting_)) *
+               rebalances;
 }
 
 void GroupProgress::note_positions(std::uint32_t group, const Consumer& consumer) {

@@ -84,7 +84,7 @@ TEST_CASE("keys: the documented default is the value of an absent argument", "[s
 TEST_CASE("keys: a run draws every key that allows a distribution", "[scenarios]") {
     // The simulation draws these for each message or operation, so reports do not list them.
     constexpr std::string_view per_use =
-        "latency client_latency write sync read payload record_age handling_time";
+        "latency client_latency write sync read payload record_age handling_time metadata_lag";
     for (const KeyRow& row : key_table()) {
         if (!has_word(single_places, row.place) || !row.distribution ||
             has_word(per_use, row.key)) {

@@ -68,6 +68,7 @@ struct MemberConfig {
     OffsetReset offset_reset = OffsetReset::earliest;
     std::uint32_t poll_records = 500;  // maximum records that one poll returns
     Distribution handling_time;        // drawn for each record
+    Distribution metadata_lag;         // drawn for each process
 };
 
 /// A burst of messages, one every `interval`, that starts at a time or on an event.

@@ -183,6 +183,7 @@ struct WorkloadSpec {
     Distribution poll_records = Distribution::fixed(500);
     Distribution join_after = Distribution::fixed(0);
     Distribution handling_time = Distribution::fixed(0);  // drawn per record
+    Distribution metadata_lag = Distribution::fixed(0);   // drawn per process
 
     /// The number of members of all groups together.
     [[nodiscard]] Distribution member_count() const {

@@ -210,6 +210,10 @@ constexpr Key<WorkloadSpec> workload_rows[] = {
     of_group(key<&WorkloadSpec::handling_time, &MemberConfig::handling_time>(
         "handling_time", duration, "time that the application needs for a record, drawn per record")
         .range(0, hour).or_else("0s")),
+    of_group(key<&WorkloadSpec::metadata_lag, &MemberConfig::metadata_lag>(
+        "metadata_lag", duration,
+        "time until a new process knows of the last partition, drawn per process")
+        .range(0, minute).or_else("0s")),
     objects<&WorkloadSpec::steps, step_keys, as_lines>("steps",
         "bursts of messages, instead of one stream"),
 };

@@ -14,6 +14,10 @@ namespace brokersim {
 /// Kafka's name of the assignor in a JoinGroup request.
 [[nodiscard]] std::string_view protocol_name(Assignor assignor);
 [[nodiscard]] std::optional<Assignor> assignor_named(std::string_view protocol);
+/// An eager assignor that differs from this one.
+[[nodiscard]] constexpr Assignor other_than(Assignor assignor) {
+    return assignor == Assignor::range ? Assignor::round_robin : Assignor::range;
+}
 
 /// Gives each subscribed partition to at most one member; both maps are by member id. The
 /// cooperative assignor leaves a partition out if it moves, since its owner must give it up first

@@ -24,11 +24,16 @@ std::vector<Assignor> assignors_of(const MemberSetup& setup, broker::Random rand
     if (!setup.run.mixed_versions || common == Assignor::cooperative) {
         return {common};
     }
-    Assignor const other = common == Assignor::range ? Assignor::round_robin : Assignor::range;
+    Assignor const other = other_than(common);
     std::uint64_t const choice = random.below(3);
     return choice == 0   ? std::vector{common}
            : choice == 1 ? std::vector{common, other}
                          : std::vector{other, common};
+}
+
+Duration draw_metadata_lag(const MemberSetup& setup, std::uint32_t number) {
+    broker::Random random{client_of(setup, number).seed, "member.metadata", setup.client.id};
+    return Duration{setup.config.metadata_lag.draw(random)};
 }
 
 }  // namespace
@@ -52,8 +57,10 @@ Consumer::Consumer(const MemberSetup& setup, std::uint32_t number, std::set<std:
                link_,
                history_,
                setup.config.is_static ? std::optional<std::string_view>{setup.name} : std::nullopt},
-      membership_{context_, assignors_of(setup, {client_of(setup, number).seed, "member.assignors",
-                                                 setup.client.id})},
+      membership_{
+          context_,
+          assignors_of(setup, {client_of(setup, number).seed, "member.assignors", setup.client.id}),
+          draw_metadata_lag(setup, number)},
       offsets_{context_, membership_, name_},
       application_{context_,
                    membership_,

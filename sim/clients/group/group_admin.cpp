@@ -166,8 +166,9 @@ void GroupAdmin::remove_member(const Job& job, broker::Random& random) {
     request.members.push_back(
         {names_instance && one_in(2, random) ? "" : request.member,
          names_instance ? std::optional<std::string_view>{*member.instance} : std::nullopt});
-    if (one_in(4, random)) {
-        request.members.push_back({"stranger", request.members[0].instance});
+    if (one_in(3, random)) {  // a former process of the instance: alone, or behind the present one
+        protocol::LeavingMember const former{"stranger", request.members[0].instance};
+        (one_in(2, random) ? request.members[0] : request.members.add()) = former;
     }
     call(job, request, protocol::decode_leave_group_response, own_error);
 }
@@ -209,6 +210,8 @@ void GroupAdmin::send_wrong_join(const Job& job, broker::Random& random) {
         .session_timeout_ms = session_ms,
         .protocol_type = "consumer",
         .protocols = {{protocol_name(run_.groups[job.group].assignor), {}}}};
+    std::string_view const other_assignor =
+        protocol_name(other_than(run_.groups[job.group].assignor));
     constexpr std::uint64_t mistakes = 7;
     switch (random.below(mistakes)) {
         case 0:
@@ -223,8 +226,8 @@ void GroupAdmin::send_wrong_join(const Job& job, broker::Random& random) {
         case 3:
             request.protocols.clear();
             break;
-        case 4:
-            request.protocols[0].name = "custom";
+        case 4:  // an assignor that no member offers, or only some
+            request.protocols[0].name = one_in(2, random) ? "custom" : other_assignor;
             break;
         default:
             request.member = "stranger";
@@ -238,8 +241,8 @@ void GroupAdmin::send_wrong_join(const Job& job, broker::Random& random) {
 
 void GroupAdmin::delete_group(const Job& job, broker::Random& random) {
     protocol::DeleteGroupsRequest request{.groups = {name_of(job)}};
-    if (one_in(4, random)) {
-        request.groups.push_back(missing_group);
+    if (one_in(3, random)) {
+        request.groups.push_back(one_in(2, random) ? missing_group : name_of(job));
     }
     GroupHistory history = new_process(job);
     history.delete_group(OpType::invoke);

@@ -23,6 +23,10 @@ bool Membership::sends_heartbeats() const {
 
 void Membership::work() {
     Time const now = context_.now();
+    // Only the leader watches the topics. It notices with its next heartbeat at the latest.
+    if (now >= knows_all_at_ && std::exchange(has_assigned_too_few_, false)) {
+        must_join_ = true;
+    }
     if (sends_heartbeats() && now >= session_ends_) {
         if (context_.is_java()) {
             context_.link.forget_coordinator();
@@ -137,19 +141,28 @@ void Membership::on_join(const protocol::JoinGroupResponse* response) {
     id_ = response->member;
     generation_ = subscription_.generation = response->generation;
     context_.history.join(OpType::ok, generation_, name());
-    std::map<std::string, Subscription> members;
-    for (const protocol::JoinedMember& member : response->members) {
-        members.emplace(member.id, decode_subscription(member.metadata, context_.topics));
-    }
-    assignments_.clear();
-    Assignor const assignor = assignor_named(response->protocol).value_or(assignors_.front());
-    for (const auto& [id, partitions] : assign(assignor, members, context_.topics)) {
-        assignments_.emplace(id, encode_assignment(partitions, context_.topics));
-    }
+    assign_partitions(*response);
     ++attempt_;
     step_ = Step::sync_due;
     heartbeat_at_ = context_.now() + context_.config.heartbeat_every;
     session_ends_ = context_.now() + context_.config.session_timeout;
+}
+
+void Membership::assign_partitions(const protocol::JoinGroupResponse& response) {
+    std::map<std::string, Subscription> members;
+    for (const protocol::JoinedMember& member : response.members) {
+        members.emplace(member.id, decode_subscription(member.metadata, context_.topics));
+    }
+    has_assigned_too_few_ = !members.empty() && context_.now() < knows_all_at_;
+    assignments_.clear();
+    Assignor const assignor = assignor_named(response.protocol).value_or(assignors_.front());
+    for (auto& [id, partitions] : assign(assignor, members, context_.topics)) {
+        if (has_assigned_too_few_) {
+            partitions.erase(
+                *partitions_of(subscribed_topics(context_.topics), context_.topics).rbegin());
+        }
+        assignments_.emplace(id, encode_assignment(partitions, context_.topics));
+    }
 }
 
 void Membership::send_sync() {

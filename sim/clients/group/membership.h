@@ -39,9 +39,12 @@ class Membership {
 public:
     enum class Step : std::uint8_t { none, join_due, joining, sync_due, syncing, leaving };
 
-    /// assignors: the preferred one first.
-    Membership(const MemberContext& context, std::vector<Assignor> assignors)
-        : context_{context}, assignors_{std::move(assignors)} {}
+    /// assignors: the preferred one first. metadata_lag: for so long the consumer does not know of
+    /// the last partition, as if that were new.
+    Membership(const MemberContext& context, std::vector<Assignor> assignors, Duration metadata_lag)
+        : context_{context},
+          assignors_{std::move(assignors)},
+          knows_all_at_{context.now() + metadata_lag} {}
 
     /// Sends the request that is due, and checks the session.
     void work();
@@ -79,6 +82,7 @@ public:
 private:
     void send_join();
     void on_join(const broker::protocol::JoinGroupResponse* response);
+    void assign_partitions(const broker::protocol::JoinGroupResponse& response);
     void send_sync();
     void on_sync(const broker::protocol::SyncGroupResponse* response);
     void send_heartbeat();
@@ -91,6 +95,8 @@ private:
 
     MemberContext context_;
     std::vector<Assignor> assignors_;
+    Time knows_all_at_;
+    bool has_assigned_too_few_ = false;  // as the leader, before knows_all_at_
     Subscription subscription_;
     std::string id_;
     std::int32_t generation_ = -1;
