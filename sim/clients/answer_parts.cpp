@@ -4,6 +4,7 @@
 #include "broker_core/protocol/api_versions.h"
 #include "broker_core/protocol/describe_configs.h"
 #include "broker_core/protocol/fetch.h"
+#include "broker_core/protocol/group_admin.h"
 #include "broker_core/protocol/init_producer_id.h"
 #include "broker_core/protocol/list_offsets.h"
 #include "broker_core/protocol/metadata.h"
@@ -37,9 +38,9 @@ constexpr auto by_topic = [](const auto& response, AnswerParts& parts) {
     }
 };
 
-void of_producer_id(const protocol::InitProducerIdResponse& response, AnswerParts& parts) {
+constexpr auto of_error = [](const auto& response, AnswerParts& parts) {
     parts.push_back({.error = response.error});
-}
+};
 
 void of_versions(const protocol::ApiVersionsResponse& response, AnswerParts& parts) {
     parts.push_back({.error = response.error});
@@ -124,7 +125,7 @@ std::optional<AnswerParts> parts_of(protocol::ApiKey api, std::int16_t version,
         case ApiKey::delete_topics:
             return reduced(decode_delete_topics_response(body, version), by_topic);
         case ApiKey::init_producer_id:
-            return reduced(decode_init_producer_id_response(body, version), of_producer_id);
+            return reduced(decode_init_producer_id_response(body, version), of_error);
         case ApiKey::describe_configs:
             return reduced(decode_describe_configs_response(body, version), of_configs);
         case ApiKey::create_partitions:
@@ -133,9 +134,10 @@ std::optional<AnswerParts> parts_of(protocol::ApiKey api, std::int16_t version,
             return reduced(decode_alter_reassignments_response(body, version), by_partition);
         case ApiKey::list_partition_reassignments:
             return reduced(decode_list_reassignments_response(body, version), of_moves);
+        case ApiKey::find_coordinator:
+            return reduced(decode_find_coordinator_response(body, version), of_error);
         case ApiKey::offset_commit:
         case ApiKey::offset_fetch:
-        case ApiKey::find_coordinator:
         case ApiKey::join_group:
         case ApiKey::heartbeat:
         case ApiKey::leave_group:
@@ -143,7 +145,7 @@ std::optional<AnswerParts> parts_of(protocol::ApiKey api, std::int16_t version,
         case ApiKey::describe_groups:
         case ApiKey::list_groups:
         case ApiKey::delete_groups:
-            break;  // no simulated client is in a group
+            break;  // the rules of groups judge these
     }
     return std::nullopt;
 }

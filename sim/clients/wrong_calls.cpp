@@ -2,6 +2,7 @@
 // holds a batch that a correct broker appends.
 #include "broker_core/partition/record_batch.h"
 #include "broker_core/protocol/fetch.h"
+#include "broker_core/protocol/group_admin.h"
 #include "broker_core/protocol/init_producer_id.h"
 #include "broker_core/protocol/list_offsets.h"
 #include "broker_core/protocol/metadata.h"
@@ -169,6 +170,19 @@ AdminCall draw_fetch_session(const CallDraw& draw) {
     return call;
 }
 
+/// Asks for the coordinator of a transaction, or of a kind that Kafka has added since.
+AdminCall draw_other_coordinator(const CallDraw& draw) {
+    constexpr std::int8_t coordinator_of_shares = 2;
+    bool const of_transaction = draw.random.below(4) != 0;
+    AdminCall call = draw.call_of(
+        protocol::FindCoordinatorRequest{
+            "t", of_transaction ? protocol::coordinator_of_transactions : coordinator_of_shares},
+        draw.version_of(ApiKey::find_coordinator, 1));
+    call.parts = {{{.error = of_transaction ? KafkaError::transactional_id_authorization_failed
+                                            : KafkaError::invalid_request}}};
+    return call;
+}
+
 /// These only read or are refused, whatever their bytes say.
 constexpr std::array harmless = {
     draw_api_versions,  draw_metadata,          draw_describe_configs,   draw_create_topics,
@@ -196,7 +210,7 @@ AdminCall broken(AdminCall call, std::string_view how,
 
 AdminCall draw_unsupported_feature(const CallDraw& draw) {
     std::int16_t const version = draw_version_of_batches(draw);
-    switch (draw.random.below(7)) {
+    switch (draw.random.below(8)) {
         case 0:
             return draw_transactional_id(draw);
         case 1:
@@ -211,6 +225,8 @@ AdminCall draw_unsupported_feature(const CallDraw& draw) {
                                 version, {{valid_batch(8), KafkaError::invalid_required_acks}});
         case 5:  // no batch at all, as from sarama
             return produce_call(draw, {}, draw.version_of(ApiKey::produce), {});
+        case 6:
+            return draw_other_coordinator(draw);
         default:  // message formats before version 2
             return produce_call(
                 draw, {},
