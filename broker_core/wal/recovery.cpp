@@ -340,7 +340,9 @@ Result<RecoveredLog> recover_log(const std::vector<SegmentScan>& segments,
     const SegmentHeader& last_header = *last.header;
     log.segments.push_back(LinkedSegment{last.id, last_header.first_index});
     for (const SegmentScan& segment : segments) {
-        if (is_replaced_by(segment, last) && segment.header->floor != Term{}) {
+        // If the next segment is missing, the operator may restore it, and it continues this one.
+        bool const has_next = std::ranges::count(segments, segment.id.next(), &SegmentScan::id) > 0;
+        if (is_replaced_by(segment, last) && segment.header->floor != Term{} && has_next) {
             log.copies.push_back(segment.name);
         }
     }
