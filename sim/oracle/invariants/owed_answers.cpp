@@ -77,7 +77,7 @@ void OwedAnswers::on_let_go(std::uint32_t node, std::uint32_t incarnation,
     for (std::uint32_t const id : network_.connections().live()) {
         const Connection& connection = network_.connections().at(id);
         if (connection.broker + 1 != node || !connection.reaches(incarnation) ||
-            connection.arrived == 0) {
+            !connection.known_to_broker || connection.arrived == 0) {
             continue;
         }
         const RequestTag& tag = connection.expected.front();
