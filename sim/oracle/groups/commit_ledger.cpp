@@ -76,10 +76,12 @@ void CommitLedger::on_loss() {
     }
 }
 
-bool CommitLedger::has_offsets(std::string_view group) const {
+bool CommitLedger::has_offsets(std::string_view group, const LogPlace& place) const {
     auto const at = groups_.find(group);
-    return at != groups_.end() && std::ranges::any_of(at->second, [](const auto& partition) {
-               auto const writes = partition.second | std::views::reverse | std::views::values;
+    return at != groups_.end() && std::ranges::any_of(at->second, [&](const auto& partition) {
+               auto const writes = std::ranges::subrange{partition.second.begin(),
+                                                         partition.second.upper_bound(place)} |
+                                   std::views::reverse | std::views::values;
                auto const last = std::ranges::find_if(
                    writes, [](const Write& write) { return write.confirmed_at || !write.value; });
                return last != writes.end() && (*last).value;

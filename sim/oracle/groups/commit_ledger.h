@@ -46,8 +46,9 @@ public:
     /// After a legal loss no write counts as confirmed.
     void on_loss();
 
-    /// Whether every coordinator from now on must know an offset of the group.
-    [[nodiscard]] bool has_offsets(std::string_view group) const;
+    /// Whether a coordinator at this place must know an offset of the group. A deposed one may not
+    /// have seen later commits.
+    [[nodiscard]] bool has_offsets(std::string_view group, const LogPlace& place) const;
     /// Whether the coordinator of this place had appended a confirmed commit of the group before
     /// it, and no deletion since.
     [[nodiscard]] bool has_offsets_at(std::string_view group, const LogPlace& place) const;

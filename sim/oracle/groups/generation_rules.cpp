@@ -30,7 +30,7 @@ void GenerationRules::on_resumed(std::uint32_t node, const CoordinatorView& view
     for (auto& [name, group] : groups_) {
         violations_.checked(Rule::g2);
         check_resumed(node, place.term, name, view.group(name));
-        if (view.group(name).members.empty() && !commits_.has_offsets(name)) {
+        if (view.group(name).members.empty() && !commits_.has_offsets(name, place)) {
             group.may_restart = std::max(group.may_restart, place);
         }
     }
@@ -83,7 +83,7 @@ void GenerationRules::on_change(std::uint32_t node, const LogPlace& place, const
     for (const MemberView& member : after.members) {
         group.members.try_emplace(member.id, Member{place, member.instance});
     }
-    if (after.members.empty() && !commits_.has_offsets(name)) {
+    if (after.members.empty() && !commits_.has_offsets(name, place)) {
         group.may_restart = std::max(group.may_restart, place);
     }
     if (after.is_formed() && (!before.is_formed() || before.generation != after.generation)) {

@@ -69,7 +69,17 @@ void ResumedGroups::on_resumed(std::uint32_t node, const CoordinatorView& view) 
 
 void ResumedGroups::on_change(const LogPlace& place, const std::string& name,
                               const GroupView& group) {
-    groups_[name].states.push_back({place, group});
+    std::deque<State>& states = groups_[name].states;
+    auto const has_gone = [&](const MemberView& member) {
+        return group.find(member.id) == nullptr && group.find_instance(member.instance) == nullptr;
+    };
+    // One step may remove several members, and store the rebalance that the first removal begins.
+    if (!states.empty() && std::ranges::any_of(states.back().group.members, has_gone)) {
+        State between{place, states.back().group};
+        between.group.state = GroupState::preparing;
+        states.push_back(std::move(between));
+    }
+    states.push_back({place, group});
 }
 
 template <class IsTold>
