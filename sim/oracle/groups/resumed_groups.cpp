@@ -69,17 +69,24 @@ void ResumedGroups::on_resumed(std::uint32_t node, const CoordinatorView& view) 
 
 void ResumedGroups::on_change(const LogPlace& place, const std::string& name,
                               const GroupView& group) {
-    std::deque<State>& states = groups_[name].states;
+    Group& known = groups_[name];
+    std::deque<State>& states = known.states;
+    // A deposed coordinator may go on after its successor has begun.
+    auto at = std::ranges::upper_bound(states, place.term, {},
+                                       [](const State& state) { return state.place.term; });
+    if (at == states.begin() && known.is_first_stored) {
+        return;
+    }
     auto const has_gone = [&](const MemberView& member) {
         return group.find(member.id) == nullptr && group.find_instance(member.instance) == nullptr;
     };
     // One step may remove several members, and store the rebalance that the first removal begins.
-    if (!states.empty() && std::ranges::any_of(states.back().group.members, has_gone)) {
-        State between{place, states.back().group};
+    if (at != states.begin() && std::ranges::any_of(std::prev(at)->group.members, has_gone)) {
+        State between{place, std::prev(at)->group};
         between.group.state = GroupState::preparing;
-        states.push_back(std::move(between));
+        at = std::next(states.insert(at, std::move(between)));
     }
-    states.push_back({place, group});
+    states.insert(at, {place, group});
 }
 
 template <class IsTold>

@@ -35,7 +35,7 @@ private:
         GroupView group;
     };
     struct Group {
-        std::deque<State> states;
+        std::deque<State> states;  // in the order of the log
         bool is_first_stored = false;
 
         /// Drops the states before the first one that `is_told`, if there is one.
