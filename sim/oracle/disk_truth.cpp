@@ -36,22 +36,19 @@ constexpr std::size_t state_slots = 2;  // their mirrors may follow
                                   ByteSpan data) {
     std::size_t const slot = offset / wal::hard_state_slot_stride;
     slots.resize(std::max(slots.size(), slot + 1));
-    // A slot is written from its beginning on, sometimes in two parts.
+    // A slot may be written in parts, and a failed sync may keep any of them.
     std::uint64_t const begin = offset - slot * wal::hard_state_slot_stride;
-    slots[slot].resize(begin);
-    broker::append(slots[slot], data);
+    slots[slot].resize(std::max(slots[slot].size(), begin + data.size()));
+    std::ranges::copy(data, slots[slot].begin() + static_cast<std::ptrdiff_t>(begin));
 }
 
 /// An update counts once its mirror is durable, too: until then, damage to one copy can take it.
+/// The same holds for each trailer by itself.
 std::optional<wal::HardStateSlot> complete_slot(const std::vector<broker::Bytes>& slots,
                                                 std::size_t place) {
-    std::size_t const mirror = place + state_slots;
-    auto const padded = [](ByteSpan bytes) {
-        return with_zeros(bytes, wal::hard_state_slot_bytes_max);
-    };
-    bool const is_complete =
-        mirror >= slots.size() || padded(slots[place]) == padded(slots[mirror]);
-    return is_complete ? intact_slot(slots[place]) : std::nullopt;
+    ByteSpan const slot = slots[place];
+    ByteSpan const mirror = place + state_slots < slots.size() ? slots[place + state_slots] : slot;
+    return intact_slot({slot.begin(), std::ranges::mismatch(slot, mirror).in1});
 }
 
 }  // namespace
