@@ -38,8 +38,12 @@ void RetentionRules::on_log_start(std::uint32_t node, PartitionId partition,
         });
     }
     last = std::max(last, fact.index);
-    if (fact.term < logs_.lineage(partition)) {
-        return;  // a leader that resumes after a legal loss applies what its history had committed
+    // After a legal loss, a broker may apply what only the lost history had committed: a leader
+    // that resumes, or the follower of one whose election brings that history back.
+    const EntryInfo* const own = logs_.memory(node, partition).at(fact.index.next());
+    if (logs_.lineage(partition) != Term{} &&
+        (own == nullptr || !logs_.committed(partition).holds(fact.index.next(), own->term))) {
+        return;
     }
     violations_.checked(Rule::b11);
     if (applied == nullptr || fact.offset.value() > applied->end_offset) {
