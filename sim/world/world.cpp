@@ -49,7 +49,7 @@ World::World(const RunConfig& config, const Checks& checks, Trace& trace,
     : config_{config},
       topics_{config.topics, config.brokers, disks_of(config), config.movable},
       trace_{trace},
-      branch_{intervention.branch},
+      switches_{config.reseeds, intervention.branch},
       watch_{intervention.watch},
       scheduler_{config.seed},
       network_{config.seed,    config.brokers,        clients_of(config),
@@ -124,20 +124,26 @@ bool World::has_too_many_events() const {
             is_livelocked(cluster_events(), expected_events()));
 }
 
+void World::reseed(std::uint64_t seed) {
+    scheduler_.reseed_ties(seed);
+    network_.reseed_latencies(seed);
+}
+
 void World::spill_and_branch() {
     std::uint64_t const events = scheduler_.events();
     if (events % spill_check_every == 0) {
         spiller_.spill_if_due();
+        while (std::optional<std::uint64_t> const seed = switches_.take_reseed(scheduler_.now())) {
+            reseed(*seed);
+        }
     }
-    if (events == branch_.event) {
-        scheduler_.reseed_ties(branch_.seed);
-        network_.reseed_latencies(branch_.seed);
-        parts_.faults.withdraw_random(branch_.withdrawn);
+    if (std::optional<Branch> const branch = switches_.take_branch(events)) {
+        reseed(branch->seed);
+        parts_.faults.withdraw_random(branch->withdrawn);
     }
     static_assert(livelock_check_every % spill_check_every == 0);
-    next_check_ =
-        std::min({events - events % spill_check_every + spill_check_every, config_.max_events,
-                  events < branch_.event ? branch_.event : UINT64_MAX});
+    next_check_ = std::min({events - events % spill_check_every + spill_check_every,
+                            config_.max_events, switches_.branch_event()});
 }
 
 [[gnu::always_inline]] inline void World::next_event() {

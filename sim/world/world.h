@@ -12,6 +12,7 @@
 #include "sim/world/outcome.h"
 #include "sim/world/parts.h"
 #include "sim/world/power_cuts.h"
+#include "sim/world/seed_switches.h"
 #include "sim/world/setting.h"
 #include "sim/world/spiller.h"
 
@@ -42,7 +43,8 @@ public:
 private:
     void begin();
     [[nodiscard]] bool has_too_many_events() const;
-    /// Before the next event, moves old data to the spill file or switches to the branch's seed, if
+    void reseed(std::uint64_t seed);
+    /// Before the next event, moves old data to the spill file or switches to another seed, if
     /// either is due. Sets next_check_.
     void spill_and_branch();
     void next_event();
@@ -71,7 +73,7 @@ private:
     broker::Topics topics_;
     Phase phase_ = Phase::warm_up;
     Trace& trace_;
-    Branch branch_;
+    SeedSwitches switches_;
     RunWatch* watch_;
     Scheduler scheduler_;
     VirtualNetwork network_;

@@ -2,6 +2,7 @@
 #include "broker_core/base/hash.h"
 #include "faults/kinds.h"
 #include "scenarios/src/draw/draw_streams.h"
+#include "scenarios/src/draw/vary.h"
 #include "scenarios/src/format/key_tables.h"
 #include "scenarios/src/format/knobs.h"
 #include "scenarios/src/format/run_config.h"
@@ -138,11 +139,14 @@ void draw_clients(Draws& draws, const WorkloadSpec& workload, RunConfig& run) {
 }
 
 /// Returns the number of members. If they are the consumers, draw_clients() records the value.
-std::uint32_t draw_member_count(Draws& draws, const WorkloadSpec& workload, std::uint64_t seed) {
-    Draws unrecorded{seed};
+std::uint32_t draw_member_count(Draws& draws, const WorkloadSpec& workload) {
+    if (workload.members) {
+        return static_cast<std::uint32_t>(
+            draw_key(draws, "workload", "members", *workload.members));
+    }
+    Draws unrecorded = draws;
     return static_cast<std::uint32_t>(
-        workload.members ? draw_key(draws, "workload", "members", *workload.members)
-                         : draw_key(unrecorded, "workload", "consumers", workload.consumers));
+        draw_key(unrecorded, "workload", "consumers", workload.consumers));
 }
 
 void add_offsets_topic(RunConfig& run) {
@@ -156,8 +160,7 @@ void add_offsets_topic(RunConfig& run) {
 }
 
 void draw_groups(Draws& draws, const WorkloadSpec& workload, RunConfig& run) {
-    std::uint32_t const members =
-        workload.group.empty() ? 0 : draw_member_count(draws, workload, run.seed);
+    std::uint32_t const members = workload.group.empty() ? 0 : draw_member_count(draws, workload);
     if (members == 0) {
         return;
     }
@@ -297,6 +300,41 @@ void draw_tuning(Draws& draws, const Scenario& scenario, RunConfig& run) {
     run.tuning.raft.heartbeat = std::min(run.tuning.raft.heartbeat, slowest);
 }
 
+FaultPhase fault_phase_of(const RunConfig& run) {
+    FaultPhase phase;
+    phase.end = run.virtual_time - run.limits.stop_before_end;
+    phase.timeout = run.tuning.raft.election_timeout + run.tuning.raft.election_jitter;
+    phase.brokers = run.brokers;
+    phase.unsafe_wipe = run.limits.unsafe_wipe;
+    for (const broker::TopicConfig& topic : run.topics) {
+        for (std::uint32_t i = 0; i < topic.partitions && !topic.created_later; ++i) {
+            phase.partitions.push_back(fmt::format("{}/{}", topic.name, i));
+            phase.replicas.push_back(topic.replication_factor);
+        }
+    }
+    phase.groups = run.groups;
+    phase.members = run.members;
+    return phase;
+}
+
+void draw_random_faults(Draws& draws, const FaultSpec& faults, const FaultPhase& phase,
+                        std::vector<Element>& plan) {
+    for (const RandomFault& fault : faults.random) {
+        draw_random_fault(draws, fault, phase, plan);
+    }
+    if (faults.swarm) {
+        draw_swarm_faults(draws, faults.random, phase, plan);
+    }
+}
+
+std::vector<Element> random_faults_of(std::uint64_t seed, const FaultSpec& faults,
+                                      const FaultPhase& phase) {
+    Draws draws{seed};
+    std::vector<Element> plan;
+    draw_random_faults(draws, faults, phase, plan);
+    return plan;
+}
+
 void draw_plan(Draws& draws, const Scenario& scenario, RunConfig& run) {
     for (const ScriptElement& written : scenario.faults.script) {
         Element element = written;
@@ -308,25 +346,12 @@ void draw_plan(Draws& draws, const Scenario& scenario, RunConfig& run) {
     }
     run.limits = scenario.faults.limits;
     draw_keys(draws, "/faults", key_tables::fault_keys, scenario.faults, run);
-    FaultPhase phase;
-    phase.end = run.virtual_time - run.limits.stop_before_end;
-    phase.timeout = run.tuning.raft.election_timeout + run.tuning.raft.election_jitter;
-    phase.brokers = run.brokers;
-    phase.unsafe_wipe = run.limits.unsafe_wipe;
-    for (const broker::TopicConfig& topic : run.topics) {
-        for (std::uint32_t i = 0; i < topic.partitions; ++i) {
-            phase.partitions.push_back(fmt::format("{}/{}", topic.name, i));
-            phase.replicas.push_back(topic.replication_factor);
-        }
-    }
-    phase.groups = run.groups;
-    phase.members = run.members;
-    for (const RandomFault& fault : scenario.faults.random) {
-        draw_random_fault(draws, fault, phase, run.plan);
-    }
-    if (scenario.faults.swarm) {
-        draw_swarm_faults(draws, scenario.faults.random, phase, run.plan);
-    }
+    FaultPhase const phase = fault_phase_of(run);
+    draw_random_faults(draws, scenario.faults, phase, run.plan);
+    auto const faults_of = [&](std::uint64_t seed) {
+        return random_faults_of(seed, scenario.faults, phase);
+    };
+    vary_plan(scenario.run.variation, phase, faults_of, run);
 }
 
 /// Returns a topic name without the suffix "#2" that makes a created topic unique.
@@ -372,6 +397,18 @@ void add_created_topics(RunConfig& run) {
 
 }  // namespace
 
+broker::Random Draws::stream(std::string_view pointer, std::uint64_t entity) const {
+    std::uint64_t seed = seed_;
+    for (const VariationStep& step : variation_) {
+        std::uint64_t const one_in = std::uint64_t{4} << (step.seed % 4);
+        if (step.kind == VariationStep::Kind::settings &&
+            broker::mix64(broker::fold64(step.seed, broker::hash_text(pointer))) % one_in == 0) {
+            seed = step.seed;
+        }
+    }
+    return broker::Random{seed, pointer, entity};
+}
+
 std::int64_t Draws::value(std::string_view object, const KeyRow& row,
                           const Distribution& distribution, std::uint64_t entity) {
     if (distribution.kind() == Distribution::Kind::fixed) {
@@ -390,7 +427,7 @@ void Draws::remember(std::string_view pointer, std::string_view value) {
 }
 
 RunConfig draw_run(const Scenario& scenario, std::uint64_t seed) {
-    Draws draws{seed};
+    Draws draws{seed, scenario.run.variation};
     RunConfig run;
     run.seed = seed;
     run.run_id = broker::mix64(seed);
@@ -416,16 +453,12 @@ RunConfig draw_run(const Scenario& scenario, std::uint64_t seed) {
 
 std::vector<Element> draw_other_faults(const Scenario& scenario, std::uint64_t seed,
                                        std::uint64_t other) {
-    RunConfig run = draw_run(scenario, seed);
-    std::erase_if(run.topics, [](const broker::TopicConfig& topic) { return topic.created_later; });
-    run.plan.clear();
-    Draws draws{other};
-    draw_plan(draws, scenario, run);
-    std::erase_if(run.plan, [](const Element& element) {
-        return element.scripted || element.kind == FaultKind::create_topic ||
-               element.kind == FaultKind::delete_topic;
+    RunConfig const run = draw_run(scenario, seed);
+    std::vector<Element> plan = random_faults_of(other, scenario.faults, fault_phase_of(run));
+    std::erase_if(plan, [](const Element& element) {
+        return element.kind == FaultKind::create_topic || element.kind == FaultKind::delete_topic;
     });
-    return std::move(run.plan);
+    return plan;
 }
 
 bool deletes_records(const RunConfig& config) {

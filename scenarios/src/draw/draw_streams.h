@@ -25,11 +25,11 @@ inline constexpr std::uint32_t created_topics_at_most = 8;
 /// moving or removing a key of a scenario changes no other draw.
 class Draws {
 public:
-    explicit Draws(std::uint64_t seed) : seed_{seed} {}
+    /// Each step `settings` of the variation gives some of the streams another seed.
+    explicit Draws(std::uint64_t seed, std::span<const VariationStep> variation = {})
+        : seed_{seed}, variation_{variation} {}
 
-    [[nodiscard]] broker::Random stream(std::string_view pointer, std::uint64_t entity = 0) const {
-        return broker::Random{seed_, pointer, entity};
-    }
+    [[nodiscard]] broker::Random stream(std::string_view pointer, std::uint64_t entity = 0) const;
     /// Draws the key `row` of the object with this JSON pointer, and records the value unless it is
     /// fixed.
     std::int64_t value(std::string_view object, const KeyRow& row, const Distribution& distribution,
@@ -40,6 +40,7 @@ public:
 
 private:
     std::uint64_t seed_;
+    std::span<const VariationStep> variation_;
 };
 
 /// The part of the run phase in which faults start.

@@ -98,6 +98,12 @@ struct DiskOfBroker {
     std::uint64_t reserve = 0;   // bytes beyond the capacity, for the reserve file
 };
 
+/// From this time on, another seed draws the latencies and orders simultaneous events.
+struct Reseed {
+    Time at;
+    std::uint64_t seed = 0;
+};
+
 struct RunConfig {
     std::uint64_t seed = 0;
     /// The run id is part of the ids of messages and disks, which affect compressed sizes and the
@@ -157,6 +163,7 @@ struct RunConfig {
     /// The only partition of the offsets topic, which follows the topics of the scenario and
     /// precedes created ones. A run without members has none.
     std::optional<std::uint32_t> offsets_partition;
+    std::vector<Reseed> reseeds;  // ascending by time
 };
 
 /// Draws a run. Each value has a random stream named by its JSON pointer, so adding, moving or

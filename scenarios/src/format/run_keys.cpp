@@ -60,6 +60,19 @@ bool counts_seeds(const Writing& /*out*/, const RunSpec& run) {
     return run.seed_list.empty();
 }
 
+void read_steps_of_variation(Reading& in, RunSpec& run) {
+    auto read = read_variation(in.text("variation").value_or(""));
+    if (read) {
+        run.variation = std::move(*read);
+    } else {
+        in.findings().error(in.span("variation"), in.pointer("variation"), "SCN235", read.error());
+    }
+}
+
+std::string write_steps_of_variation(const Writing& /*out*/, const RunSpec& run) {
+    return run.variation.empty() ? "" : quote_json(write_variation(run.variation));
+}
+
 void check_one_expectation(Reading& in, ExpectSpec& /*expect*/) {
     in.one_of({"holds", "violates", "voids"}, false);
 }
@@ -134,6 +147,8 @@ constexpr Key<RunSpec> run_rows[] = {
         .range(ms, 24 * hour).or_else("60s").omitted(Omit::from_hash),
     group<RunSpec, seed_keys>("seeds",
         "seeds of `run` without --seeds; the first ones of a campaign").omitted(Omit::from_hash),
+    key<RunSpec>("variation", text, "how a guided search has varied the run of a seed")
+        .read_by(read_steps_of_variation).written_by(write_steps_of_variation),
 };
 
 constexpr Key<RunSpec> seed_rows[] = {

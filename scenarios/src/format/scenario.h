@@ -9,6 +9,7 @@
 #include "broker_core/broker/topics.h"
 #include "faults/fault.h"
 #include "scenarios/src/format/value.h"
+#include "scenarios/src/format/variation.h"
 
 #include <array>
 #include <cstdint>
@@ -270,6 +271,7 @@ struct RunSpec {
     Duration wall_limit = Duration{60'000'000'000};
     std::uint64_t seed_count = 1;
     std::vector<std::uint64_t> seed_list;  // distinct; if not empty, replaces the count
+    Variation variation = {};
 };
 
 enum class VoidReason : std::uint8_t {

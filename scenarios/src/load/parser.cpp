@@ -1,6 +1,7 @@
 // Parses a file, or each child of its matrix, and reports each mistake once.
 #include "scenarios/src/load/parser.h"
 
+#include "files/varied_path.h"
 #include "scenarios/src/check/check.h"
 #include "scenarios/src/format/extends.h"
 #include "scenarios/src/format/findings.h"
@@ -68,7 +69,19 @@ std::optional<Scenario> read_children(Findings& findings, const JsonValue& root,
     return chosen;
 }
 
-ParseOutcome parse(const ChildPath& at, const std::optional<std::string>& text) {
+/// Replaces the variation of the scenario by the one that its name on a command line gives.
+void set_variation(Findings& findings, const JsonValue& root, const std::string& text,
+                   Scenario& scenario) {
+    if (auto read = read_variation(text)) {
+        scenario.run.variation = std::move(*read);
+        scenario.hash = hash_scenario(scenario);
+    } else {
+        findings.error(root.span, "", "SCN235", read.error());
+    }
+}
+
+ParseOutcome parse(ChildPath at, const std::optional<std::string>& text) {
+    std::string const variation = take_variation(at.suffix);
     Findings findings;
     ParseOutcome outcome;
     std::optional<JsonValue> const root = load_tree(findings, at.path, text);
@@ -82,6 +95,9 @@ ParseOutcome parse(const ChildPath& at, const std::optional<std::string>& text) 
                 findings.error(root->span, "", "SCN226",
                                "this scenario has no matrix, so it has no variants");
             }
+        }
+        if (outcome.scenario && !variation.empty()) {
+            set_variation(findings, *root, variation, *outcome.scenario);
         }
     }
     outcome.diagnostics = std::move(findings.diagnostics);

@@ -181,6 +181,9 @@ constexpr std::array table = {
             "workload.group names the first group; further ones get -2, -3 and so on. A fault, "
             "target or event of a group needs a member in every run.",
             R"x("target": "coordinator(biling)")x", R"x("target": "coordinator(billing)")x"},
+    CodeRow{"SCN235", "a variation that cannot be read",
+            "A guided search writes run.variation. Copy it whole from its command or its bundle.",
+            R"("variation": "future:2500000")", R"("variation": "future:2500000:0:9f3c")"},
 };
 
 }  // namespace

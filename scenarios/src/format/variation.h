@@ -1,0 +1,47 @@
+// Variation: the steps by which a guided search derives a run from the run of a seed.
+//
+// A step is only a kind, a moment and a seed; draw/vary.h says what it does to a run. Its text is
+// KIND:MICROSECONDS:BROKER:SEED with a hexadecimal seed, and steps are joined by "+".
+#pragma once
+
+#include "broker_core/base/time.h"
+
+#include <tl/expected.hpp>
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace brokersim {
+
+struct VariationStep {
+    enum class Kind : std::uint8_t {
+        settings,  // draws some values and some kinds of fault anew
+        timing,    // draws the latencies from the moment on anew
+        future,    // as timing, and the random faults from the moment on are those of the seed
+        add,       // adds a random fault right after the moment, if possible at the broker
+        move,      // moves one of the last random faults before the moment
+        drop,      // drops some random faults
+    };
+
+    Kind kind = Kind::settings;
+    broker::Time at;           // since the start of the run
+    std::uint32_t broker = 0;  // from 1; 0: none
+    std::uint64_t seed = 0;
+
+    friend auto operator<=>(const VariationStep&, const VariationStep&) = default;
+};
+
+using Variation = std::vector<VariationStep>;
+
+inline constexpr std::size_t variation_kinds =
+    static_cast<std::size_t>(VariationStep::Kind::drop) + 1;
+inline constexpr std::size_t variation_steps_max = 16;
+
+/// Empty for no steps.
+[[nodiscard]] std::string write_variation(const Variation& variation);
+/// The error is a message for the user.
+[[nodiscard]] tl::expected<Variation, std::string> read_variation(std::string_view text);
+
+}  // namespace brokersim
