@@ -227,6 +227,18 @@ function(brokersim_library name alias)
     endif()
 endfunction()
 
+# The libraries that hold the broker's decisions, for coverage and for mutation testing.
+set(BROKERSIM_BROKER_LOGIC
+    broker_groups broker_node broker_partition broker_raft broker_server broker_wal)
+
+# brokersim_sources_of(LIBRARY RESULT): the paths of its sources.
+function(brokersim_sources_of library result)
+    get_target_property(folder ${library} SOURCE_DIR)
+    get_target_property(sources ${library} SOURCES)
+    list(TRANSFORM sources PREPEND ${folder}/)
+    set(${result} ${sources} PARENT_SCOPE)
+endfunction()
+
 add_subdirectory(broker_core)
 add_subdirectory(files)
 add_subdirectory(reports)

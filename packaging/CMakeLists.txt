@@ -1,7 +1,7 @@
 # What `cmake --install` and `cpack` put below the prefix. brokersim finds its scenarios in
 # ../share/brokersim, brokerd beside itself.
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
-set(installed brokersim brokerd)
+set(installed brokersim brokersim-search brokerd)
 if(TARGET brokersim-live)
     list(APPEND installed brokersim-live)
 endif()
@@ -34,6 +34,7 @@ set(build_installable "brokersim_build_first(installable \"${programs};${describ
 install(CODE "${build_installable}")
 
 install(TARGETS ${installed} DESTINATION bin)
+install(FILES $<TARGET_FILE:brokersim-search>.map DESTINATION share/brokersim)
 set(here ${CMAKE_CURRENT_BINARY_DIR})
 install(FILES ${here}/brokersim.1 ${here}/brokerd.1 DESTINATION share/man/man1)
 install(FILES ${here}/brokersim DESTINATION share/bash-completion/completions)

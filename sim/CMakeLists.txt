@@ -12,7 +12,9 @@ add_subdirectory(enumerate)
 add_subdirectory(process)
 add_subdirectory(planted)
 add_subdirectory(harness)
+add_subdirectory(coverage)
 add_subdirectory(locate)
+add_subdirectory(search)
 add_subdirectory(campaign)
 add_subdirectory(mutants)
 add_subdirectory(live)
@@ -32,6 +34,11 @@ set_source_files_properties(command/planted.cpp PROPERTIES
     SKIP_UNITY_BUILD_INCLUSION ON SKIP_PRECOMPILE_HEADERS ON)
 add_executable(brokersim command/planted.cpp)
 target_link_libraries(brokersim PRIVATE brokersim_main)
+# The same program with a broker that reports its coverage: the worker of a guided search.
+add_executable(brokersim-search command/planted.cpp)
+target_link_libraries(brokersim-search PRIVATE covered_broker brokersim_main)
+add_custom_command(TARGET brokersim-search POST_BUILD
+    COMMAND brokersim-search code-map $<TARGET_FILE:brokersim-search>.map VERBATIM)
 if(TARGET brokersim_live)
     add_executable(brokersim-live
         command/live_main.cpp command/live_cli.cpp command/out_option.cpp command/program.cpp

@@ -3,6 +3,7 @@
 
 #include "files/escape.h"
 #include "reports/pages/page.h"
+#include "reports/pages/untested_text.h"
 
 #include <fmt/core.h>
 
@@ -102,6 +103,7 @@ std::string campaign_page(const Summary& summary, const std::string& link_base) 
         body += html_section("Planted bugs that had to be found", canaries_of(summary),
                              summary.canaries_found());
     }
+    body += untested_html(summary.untested);
     body += html_section("Faults", faults_of(summary));
     if (!summary.probes_missed.empty()) {
         body += html_section("Never reached", list_of(summary.probes_missed));

@@ -2,6 +2,7 @@
 #include "broker_core/base/append_text.h"
 #include "files/escape.h"
 #include "files/installation.h"
+#include "reports/pages/untested_text.h"
 #include "reports/results/summary.h"
 
 #include <fmt/core.h>
@@ -113,11 +114,12 @@ std::string estimate_markdown(const Summary& summary, std::span<const Problem> p
     if (!summary.sampled_all()) {
         return "";
     }
-    if (summary.failed == 0 && summary.findings.empty() && summary.passed > 0 && problems.empty()) {
+    std::uint64_t const sampled = summary.passed - summary.searched.passed;
+    if (summary.failed == 0 && summary.findings.empty() && sampled > 0 && problems.empty()) {
         return fmt::format(
             "Nothing failed: at 95 % the chance per seed is below {:.2g}, for this mix of "
             "scenarios.\n\n",
-            1 - std::pow(0.05, 1 / static_cast<double>(summary.passed)));
+            1 - std::pow(0.05, 1 / static_cast<double>(sampled)));
     }
     if (summary.seeds == 0 || summary.findings.empty()) {
         return "";
@@ -230,7 +232,7 @@ std::string summary_markdown(const Summary& summary) {
                 : fmt::format("smallest scenario: {}\n\n", escape_markdown(finding.shrunk)),
             clean_utf8(repro_command(summary.manifest, shortest))));
     }
-    std::string tail = scenario_table(summary);
+    std::string tail = untested_markdown(summary.untested) + scenario_table(summary);
     tail += "## Canaries\n\n";
     if (!summary.has_planted_bugs()) {
         tail += "none ran, so a pass proves little\n\n";
@@ -317,7 +319,7 @@ std::string closing_text(const Summary& summary, std::string_view folder) {
                           summary.voided, summary.inconclusive);
     broker::append_text(text, "; {} chunks ran twice, {} differences\n", summary.rechecked,
                         summary.differences.size());
-    text += never_sent_text(summary);
+    text += never_sent_text(summary) + untested_lines(summary.untested);
     if (!summary.manifest.note.empty()) {
         text += summary.manifest.note + "\n";
     }

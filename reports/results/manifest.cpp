@@ -59,6 +59,10 @@ std::string to_json(const Manifest& manifest) {
                    {"directory", manifest.directory},
                    {"pins", manifest.pins},
                    {"scenarios", scenarios}};
+    if (manifest.is_guided) {
+        object["search"] = "guided";
+        object["since"] = manifest.since;
+    }
     if (manifest.timeout_ns) {
         object["timeout_ns"] = *manifest.timeout_ns;
     }
@@ -95,6 +99,8 @@ tl::expected<Manifest, std::string> parse_manifest(std::string_view json) {
         manifest.known = object.value("known", std::string{});
         manifest.directory = object.value("directory", std::string{});
         manifest.pins = object.value("pins", std::vector<std::string>{});
+        manifest.is_guided = object.value("search", std::string{}) == "guided";
+        manifest.since = object.value("since", std::string{});
         if (object.contains("timeout_ns")) {
             manifest.timeout_ns = object.at("timeout_ns").get<std::int64_t>();
         }

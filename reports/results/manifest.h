@@ -65,6 +65,9 @@ struct Manifest {
     std::string directory;  // base of relative paths; empty in older campaigns
     /// Pinned failures that the first shard must replay; empty in older campaigns.
     std::vector<std::string> pins;
+    // How the shard that wrote the manifest searches; --resume reuses them.
+    bool is_guided = false;
+    std::string since = {};  // a commit
 };
 /// Hashes of the scenarios that must not pass.
 std::set<std::string> canary_hashes(const Manifest& manifest);

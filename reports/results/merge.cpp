@@ -63,6 +63,7 @@ bool Merge::add_line(const ResultLine& line) {
     } else if (line.type == "pin") {
         add_pin(pins_, line.pin);
     }
+    add_code(code_, line.code);
     return !line.type.empty();
 }
 

@@ -62,6 +62,7 @@ public:
     [[nodiscard]] const std::vector<Trouble>& troubles() const { return troubles_; }
     /// The worst replay result of each pinned failure, by path.
     [[nodiscard]] const std::map<std::string, PinResult>& pins() const { return pins_; }
+    [[nodiscard]] const ReachedCode& code() const { return code_; }
     [[nodiscard]] const std::vector<std::string>& conflicts() const { return conflicts_; }
     [[nodiscard]] const std::vector<std::string>& refused() const { return refused_; }
     [[nodiscard]] std::uint64_t torn() const { return torn_; }
@@ -97,6 +98,7 @@ private:
     std::map<std::uint64_t, Recheck> rechecks_;
     std::vector<Trouble> troubles_;
     std::map<std::string, PinResult> pins_;
+    ReachedCode code_;
     std::vector<std::string> conflicts_;
     std::vector<std::string> refused_;
     std::map<std::string, std::string> endings_;

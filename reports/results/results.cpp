@@ -70,6 +70,7 @@ SeedResult seed_of(const Json& json) {
     seed.seed = from_hex(json.at("seed").get<std::string>());
     seed.verdict = json.at("verdict").get<std::string>();
     seed.expected = json.value("expected", false);
+    seed.variation = json.value("variation", "");
     seed.listed = json.value("listed", false);
     seed.violated = json.at("violated").get<std::vector<std::string>>();
     seed.signature = json.at("signature").get<std::string>();
@@ -127,6 +128,33 @@ ChunkResult chunk_of(const Json& json) {
     return chunk;
 }
 
+ReachedCode code_of(const Json& json) {
+    ReachedCode code;
+    for (const auto& [file, functions] : json.at("lines").items()) {
+        for (const auto& [function, lines] : functions.items()) {
+            for (std::uint32_t const line : lines.get<std::vector<std::uint32_t>>()) {
+                code[{file, line}].function = function;
+            }
+        }
+    }
+    for (const auto& [file, lines] : json.at("changed").items()) {
+        for (std::uint32_t const line : lines.get<std::vector<std::uint32_t>>()) {
+            code[{file, line}].is_changed = true;
+        }
+    }
+    return code;
+}
+
+ReachedCode reached_of(const Json& json) {
+    ReachedCode code;
+    for (const auto& [file, lines] : json.at("lines").items()) {
+        for (std::uint32_t const line : lines.get<std::vector<std::uint32_t>>()) {
+            code[{file, line}].reached_ns = json.at("elapsed_ns").get<std::int64_t>();
+        }
+    }
+    return code;
+}
+
 }  // namespace
 
 std::string to_json(const SeedResult& result, bool wall) {
@@ -136,6 +164,9 @@ std::string to_json(const SeedResult& result, bool wall) {
     json["mutant"] = result.mutant;
     json["k"] = result.k;
     json["seed"] = seed_text(result.seed);
+    if (!result.variation.empty()) {
+        json["variation"] = result.variation;
+    }
     json["verdict"] = result.verdict;
     json["expected"] = result.expected;
     if (result.listed) {
@@ -319,6 +350,29 @@ std::string start_line(const Manifest& manifest, std::string_view host, std::int
     return line_of(json);
 }
 
+std::string code_line(const ReachedCode& code) {
+    Json json = head("code");
+    json["lines"] = Json::object();
+    json["changed"] = Json::object();
+    for (const auto& [at, line] : code) {
+        json["lines"][at.first][line.function].push_back(at.second);
+        if (line.is_changed) {
+            json["changed"][at.first].push_back(at.second);
+        }
+    }
+    return line_of(json);
+}
+
+std::string reached_line(std::int64_t elapsed_ns, const std::vector<FileAndLine>& lines) {
+    Json json = head("reached");
+    json["elapsed_ns"] = elapsed_ns;
+    json["lines"] = Json::object();
+    for (const auto& [file, line] : lines) {
+        json["lines"][file].push_back(line);
+    }
+    return line_of(json);
+}
+
 std::string end_line(std::string_view reason, std::uint64_t seeds) {
     Json json = head("end");
     json["reason"] = std::string{reason};
@@ -358,6 +412,8 @@ ResultLine parse_result_line(std::string_view line) {
             result.pin =
                 PinResult{json.at("path").get<std::string>(),
                           static_cast<PinResult::Outcome>(outcome), json.value("text", "")};
+        } else if (type == "code" || type == "reached") {
+            result.code = type == "code" ? code_of(json) : reached_of(json);
         } else if (type == "start") {
             result.source = json.at("source").get<std::string>();
             result.campaign_seed = json.at("campaign_seed").get<std::string>();

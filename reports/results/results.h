@@ -7,12 +7,14 @@
 //   {"v":1,"type":"trouble",...}  a problem of the machine: out of memory, killed
 //   {"v":1,"type":"pin",...}      a pinned failure that was replayed before the first seed
 //   {"v":1,"type":"end",...}      why the writer stopped
+// A guided search adds chunks of at most 64 runs, and the lines of reached_code.h.
 // A line is written by one write() to a file opened for appending, so a kill loses at most the
 // current line. Seeds and hashes are strings.
 #pragma once
 
 #include "reports/judge/check_counts.h"
 #include "reports/results/manifest.h"
+#include "reports/results/reached_code.h"
 
 #include <cstdint>
 #include <map>
@@ -64,6 +66,7 @@ struct SeedResult {
     std::vector<std::string> resembles;
     /// The seed comes from the scenario's own list, so another scenario may run the same seed.
     bool listed = false;
+    std::string variation = {};  // by which a guided search has derived the run from the seed
 };
 /// Whether the run was cut off by its time limit; another run of the same seed might finish.
 [[nodiscard]] inline bool is_cut_off(const SeedResult& seed) {
@@ -86,6 +89,9 @@ struct FaultSums {
 /// Returns a warning if this kind of fault took effect too rarely; empty if it did not, or if too
 /// few seeds had it to tell.
 std::string weakness_of(std::string_view kind, const FaultSums& sums);
+
+/// The chunks of a campaign's plan have lower numbers.
+inline constexpr std::uint64_t first_search_chunk = std::uint64_t{1} << 40U;
 
 struct ChunkResult {
     std::string scenario;
@@ -114,6 +120,8 @@ struct ChunkResult {
     std::uint64_t listed = 0;   // seeds that came from the scenario's own list
 
     void add(const SeedResult& seed);
+    /// Whether a guided search chose its runs, which are then no sample of the scenario.
+    [[nodiscard]] bool is_searched() const { return chunk >= first_search_chunk; }
 };
 std::string to_json(const ChunkResult& result, bool wall = true);
 
@@ -164,11 +172,14 @@ struct ResultLine {
     std::string source;         // set only in a "start" line
     std::string campaign_seed;  // set only in a "start" line
     std::string reason;         // why the writer stopped; set only in an "end" line
+    ReachedCode code = {};      // of a "code" or a "reached" line
 };
 ResultLine parse_result_line(std::string_view line);
 
 std::string start_line(const Manifest& manifest, std::string_view host, std::int64_t pid,
                        std::uint32_t attempt);
+std::string code_line(const ReachedCode& code);
+std::string reached_line(std::int64_t elapsed_ns, const std::vector<FileAndLine>& lines);
 std::string end_line(std::string_view reason, std::uint64_t seeds);
 
 }  // namespace brokersim::reports

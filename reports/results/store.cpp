@@ -56,8 +56,8 @@ constexpr const char* schema =
     "INTEGER, never_sent INTEGER) WITHOUT ROWID;"
     "CREATE TABLE seed (k INTEGER, scenario_hash TEXT, scenario TEXT, mutant TEXT, "
     "seed TEXT, verdict TEXT, signature TEXT, summary TEXT, trace_hash TEXT, events INTEGER, "
-    "acked INTEGER, lost INTEGER, duplicated INTEGER, PRIMARY KEY (k, scenario_hash)) WITHOUT "
-    "ROWID;"
+    "acked INTEGER, lost INTEGER, duplicated INTEGER, variation TEXT, "
+    "PRIMARY KEY (k, scenario_hash)) WITHOUT ROWID;"
     "CREATE INDEX seed_by_signature ON seed (signature, events);";
 
 std::int64_t number(std::uint64_t value) {
@@ -77,13 +77,13 @@ bool fill(sqlite3* database, const Merge& merge) {
             return false;
         }
     }
-    Statement seeds{database, "INSERT INTO seed VALUES (?,?,?,?,?,?,?,?,?,?,?,?,?)"};
+    Statement seeds{database, "INSERT INTO seed VALUES (?,?,?,?,?,?,?,?,?,?,?,?,?,?)"};
     for (const SeedResult& seed : merge.seeds()) {
         seeds.bind(number(seed.k)).bind(seed.scenario_hash).bind(seed.scenario);
         seeds.bind(seed.mutant).bind(fmt::format("{:#x}", seed.seed)).bind(seed.verdict);
         seeds.bind(seed.signature).bind(seed.summary);
         seeds.bind(fmt::format("{:016x}", seed.trace_hash)).bind(number(seed.events));
-        seeds.bind(seed.acked).bind(seed.lost).bind(seed.duplicated);
+        seeds.bind(seed.acked).bind(seed.lost).bind(seed.duplicated).bind(seed.variation);
         if (!seeds.run()) {
             return false;
         }

@@ -5,6 +5,7 @@
 #include "broker_core/base/probes.h"
 #include "files/escape.h"
 #include "files/installation.h"
+#include "files/varied_path.h"
 #include "reports/diagnosis/diagnosis.h"
 #include "reports/results/bugs.h"
 #include "reports/results/groups.h"
@@ -108,8 +109,6 @@ void add_chunks(const Merge& merge, Summary& summary) {
         summary.virtual_ns += chunk.virtual_ns;
         summary.wall_ns += chunk.wall_ns;
         summary.acked += chunk.acked;
-        summary.asked += chunk.asked;
-        summary.never_sent += chunk.never_sent;
         summary.passed += chunk.passed;
         summary.failed += chunk.failed;
         summary.scenarios[chunk.scenario].seeds += chunk.seeds;
@@ -117,14 +116,22 @@ void add_chunks(const Merge& merge, Summary& summary) {
         summary.scenarios[chunk.scenario].listed += chunk.listed;
         summary.voided += chunk.voided;
         summary.inconclusive += chunk.inconclusive;
-        for (const auto& [kind, sums] : chunk.faults) {
-            summary.faults[kind].add(sums);
-        }
         probes.insert(chunk.probes.begin(), chunk.probes.end());
         add_checks(summary.checks, chunk.checks);
         ScenarioSums& sums = by_scenario[chunk.scenario_hash];
-        sums.seeds += chunk.seeds;
         sums.sometimes.insert(chunk.sometimes.begin(), chunk.sometimes.end());
+        if (chunk.is_searched()) {
+            summary.searched.runs += chunk.seeds;
+            summary.searched.passed += chunk.passed;
+            summary.searched.unproven += chunk.voided + chunk.inconclusive;
+            continue;
+        }
+        sums.seeds += chunk.seeds;
+        summary.asked += chunk.asked;
+        summary.never_sent += chunk.never_sent;
+        for (const auto& [kind, of_kind] : chunk.faults) {
+            summary.faults[kind].add(of_kind);
+        }
     }
     for (auto& [key, canary] : canaries) {
         summary.canaries.push_back(std::move(canary));
@@ -163,7 +170,8 @@ std::uint64_t seeds_judged(const Merge& merge, const std::string& scenario) {
     std::uint64_t seeds = 0;
     for (const auto& [number, chunk] : merge.chunks()) {
         bool const its = chunk.scenario == scenario || chunk.scenario.starts_with(scenario + "@");
-        seeds += its && chunk.mutant.empty() ? chunk.passed + chunk.failed : 0;
+        seeds +=
+            its && chunk.mutant.empty() && !chunk.is_searched() ? chunk.passed + chunk.failed : 0;
     }
     return seeds;
 }
@@ -178,8 +186,8 @@ void add_absent(const Merge& merge, const std::vector<KnownFinding>& known, Summ
             continue;
         }
         std::string text = one.signature + " (" + one.issue + ")";
-        std::uint64_t const seeds =
-            one.scenario.empty() ? summary.seeds : seeds_judged(merge, one.scenario);
+        std::uint64_t const seeds = one.scenario.empty() ? summary.seeds - summary.searched.runs
+                                                         : seeds_judged(merge, one.scenario);
         bool const may_be_elsewhere = one.scenario.empty() && !summary.sampled_all();
         if (seeds >= seeds_for_fixed && !may_be_elsewhere) {
             summary.looks_fixed.push_back(std::move(text));
@@ -245,9 +253,13 @@ bool Summary::sampled_all() const {
     });
 }
 
+bool Summary::has_too_many_unproven() const {
+    return prove_too_little(voided + inconclusive - searched.unproven, seeds - searched.runs);
+}
+
 bool Summary::proves_too_little() const {
-    return prove_too_little(voided + inconclusive, seeds) || !weak_faults.empty() ||
-           !never_reached.empty() || never_searched;
+    return has_too_many_unproven() || !weak_faults.empty() || !never_reached.empty() ||
+           never_searched;
 }
 
 std::string Problem::line() const {
@@ -284,7 +296,7 @@ std::vector<Problem> problems_of(const Summary& summary) {
     }
     if (summary.proves_too_little()) {
         std::vector<std::string> gaps = summary.weak_faults;
-        if (prove_too_little(summary.voided + summary.inconclusive, summary.seeds)) {
+        if (summary.has_too_many_unproven()) {
             gaps.push_back(fmt::format("{} of {} seeds were void, {} inconclusive", summary.voided,
                                        summary.seeds, summary.inconclusive));
         }
@@ -358,6 +370,7 @@ Summary summarise(const Merge& merge, const Manifest& manifest,
             "is lost, if its bundle is not in findings/",
             chunk->chunk, chunk->scenario, chunk->failed));
     }
+    summary.untested = untested_of(merge.code());
     summary.torn = merge.torn();
     summary.duplicates = merge.duplicates();
     return summary;
@@ -388,11 +401,15 @@ std::string repro_command(const Manifest& manifest, const SeedResult& seed) {
         manifest.commit.empty() || manifest.dirty || program_call() != call_in_checkout
             ? ""
             : "git switch --detach " + manifest.commit + " && ";
-    return fmt::format("{}{} replay {} --seed {:#x}", sources, program_call(), shell_quoted(path),
-                       seed.seed);
+    return fmt::format("{}{} replay {} --seed {:#x}", sources, program_call(),
+                       shell_quoted(varied_path(path, seed.variation)), seed.seed);
 }
 
 std::string bundles_root(const SeedResult& seed) {
+    if (!seed.variation.empty()) {  // several runs may have the same seed
+        return fmt::format("findings/varied-{:08x}",
+                           static_cast<std::uint32_t>(broker::hash_text(seed.variation)));
+    }
     return seed.listed ? fmt::format("findings/listed-{}-{:08x}", seed.scenario_hash,
                                      static_cast<std::uint32_t>(broker::hash_text(seed.scenario)))
                        : "findings";

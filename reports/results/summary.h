@@ -53,6 +53,14 @@ struct ScenarioCounts {
     std::uint64_t listed = 0;  // seeds that came from the scenario's own list
 };
 
+/// The runs that a guided search has chosen. Summary counts them among all others, but they are no
+/// sample of their scenarios, so no estimate and no doubt about a scenario rests on them.
+struct SearchCounts {
+    std::uint64_t runs = 0;
+    std::uint64_t passed = 0;
+    std::uint64_t unproven = 0;  // void or inconclusive
+};
+
 struct Summary {
     Manifest manifest;
     /// Paths of the original scenario files, by hash; set by the caller.
@@ -101,7 +109,11 @@ struct Summary {
     std::uint64_t findings_lost = 0;  // chunks with a failed seed that has no "seed" line
     std::uint64_t torn = 0;
     std::uint64_t duplicates = 0;
+    SearchCounts searched;
+    Untested untested;
 
+    /// Whether too many of the planned seeds were void or inconclusive.
+    [[nodiscard]] bool has_too_many_unproven() const;
     [[nodiscard]] std::uint64_t red() const;  // the number of signatures that are new or expired
     /// The number of probable bugs behind the signatures that red() counts.
     [[nodiscard]] std::uint64_t bugs() const;

@@ -20,6 +20,9 @@ Json row_json(const Summary& summary, const SignatureRow& row) {
                             {"summary", seed.summary},
                             {"bundle", bundle_path(seed)},
                             {"repro", repro_command(summary.manifest, seed)}});
+        if (!seed.variation.empty()) {
+            shortest.back()["variation"] = seed.variation;
+        }
     }
     return {{"signature", row.signature}, {"seeds", row.seeds}, {"shortest", shortest}};
 }
@@ -80,6 +83,32 @@ Json bugs_json(const Summary& summary) {
     return bugs;
 }
 
+Json functions_json(const std::vector<UntestedFunction>& functions) {
+    Json all = Json::array();
+    for (const UntestedFunction& each : functions) {
+        all.push_back({{"file", each.file},
+                       {"function", each.function},
+                       {"entered", each.is_entered},
+                       {"lines", each.lines}});
+    }
+    return all;
+}
+
+Json search_json(const Summary& summary) {
+    const Untested& untested = summary.untested;
+    Json curve = Json::array();
+    for (const DiscoveryPoint& point : untested.curve) {
+        curve.push_back({{"elapsed_ns", point.elapsed_ns}, {"lines", point.lines}});
+    }
+    return {{"runs", summary.searched.runs},
+            {"lines", untested.lines},
+            {"lines_reached", untested.reached},
+            {"curve", curve},
+            {"unreached", functions_json(untested.functions)},
+            {"changed_lines", untested.changed},
+            {"changed_unreached", functions_json(untested.changed_functions)}};
+}
+
 }  // namespace
 
 std::string summary_json(const Summary& summary) {
@@ -126,48 +155,51 @@ std::string summary_json(const Summary& summary) {
     for (const CheckCount& one : summary.checks) {
         checks[one.id] = one.times;
     }
-    Json const object = {{"v", 1},
-                         {"campaign_seed", fmt::format("{:#x}", summary.manifest.campaign_seed)},
-                         {"source", summary.manifest.source},
-                         {"commit", summary.manifest.commit},
-                         {"dirty", summary.manifest.dirty},
-                         {"note", summary.manifest.note},
-                         {"not_built", summary.manifest.not_built},
-                         {"seeds", summary.seeds},
-                         {"passed", summary.passed},
-                         {"failed", summary.failed},
-                         {"void", summary.voided},
-                         {"inconclusive", summary.inconclusive},
-                         {"scenarios", scenarios},
-                         {"without_seeds", summary.without_seeds()},
-                         {"chunks", summary.chunks},
-                         {"events", summary.events},
-                         {"virtual_ns", summary.virtual_ns},
-                         {"wall_ns", summary.wall_ns},
-                         {"acked", summary.acked},
-                         {"asked", summary.asked},
-                         {"never_sent", summary.never_sent},
-                         {"findings", findings_json(summary)},
-                         {"bugs", bugs_json(summary)},
-                         {"problems", problems},
-                         {"planted", planted},
-                         {"canaries", canaries},
-                         {"bad_pins", bad_pins},
-                         {"looks_fixed", summary.looks_fixed},
-                         {"not_seen", summary.not_seen},
-                         {"faults", faults},
-                         {"weak_faults", summary.weak_faults},
-                         {"probes_missed", summary.probes_missed},
-                         {"checks", checks},
-                         {"never_reached", summary.never_reached},
-                         {"rechecked", summary.rechecked},
-                         {"differences", summary.differences},
-                         {"holes", holes},
-                         {"troubles", troubles},
-                         {"refused", summary.refused},
-                         {"stopped", summary.stopped},
-                         {"torn", summary.torn},
-                         {"duplicates", summary.duplicates}};
+    Json object = {{"v", 1},
+                   {"campaign_seed", fmt::format("{:#x}", summary.manifest.campaign_seed)},
+                   {"source", summary.manifest.source},
+                   {"commit", summary.manifest.commit},
+                   {"dirty", summary.manifest.dirty},
+                   {"note", summary.manifest.note},
+                   {"not_built", summary.manifest.not_built},
+                   {"seeds", summary.seeds},
+                   {"passed", summary.passed},
+                   {"failed", summary.failed},
+                   {"void", summary.voided},
+                   {"inconclusive", summary.inconclusive},
+                   {"scenarios", scenarios},
+                   {"without_seeds", summary.without_seeds()},
+                   {"chunks", summary.chunks},
+                   {"events", summary.events},
+                   {"virtual_ns", summary.virtual_ns},
+                   {"wall_ns", summary.wall_ns},
+                   {"acked", summary.acked},
+                   {"asked", summary.asked},
+                   {"never_sent", summary.never_sent},
+                   {"findings", findings_json(summary)},
+                   {"bugs", bugs_json(summary)},
+                   {"problems", problems},
+                   {"planted", planted},
+                   {"canaries", canaries},
+                   {"bad_pins", bad_pins},
+                   {"looks_fixed", summary.looks_fixed},
+                   {"not_seen", summary.not_seen},
+                   {"faults", faults},
+                   {"weak_faults", summary.weak_faults},
+                   {"probes_missed", summary.probes_missed},
+                   {"checks", checks},
+                   {"never_reached", summary.never_reached},
+                   {"rechecked", summary.rechecked},
+                   {"differences", summary.differences},
+                   {"holes", holes},
+                   {"troubles", troubles},
+                   {"refused", summary.refused},
+                   {"stopped", summary.stopped},
+                   {"torn", summary.torn},
+                   {"duplicates", summary.duplicates}};
+    if (summary.untested.lines > 0) {
+        object["search"] = search_json(summary);
+    }
     return object.dump(1, ' ', false, Json::error_handler_t::replace) + "\n";
 }
 

@@ -4,10 +4,12 @@
 #include "files/output.h"
 #include "sim/campaign/campaign_folder.h"
 #include "sim/campaign/campaign_pins.h"
+#include "sim/campaign/corpus_folder.h"
 #include "sim/campaign/driver.h"
 #include "sim/campaign/earlier_attempts.h"
 #include "sim/campaign/kept_scenarios.h"
 #include "sim/campaign/prepare.h"
+#include "sim/campaign/prepare_search.h"
 #include "sim/campaign/progress.h"
 #include "sim/campaign/publish.h"
 #include "sim/campaign/status.h"
@@ -168,6 +170,9 @@ ExitCode campaign_command(const CampaignCommand& command) {
     if (ExitCode const ready = prepare_campaign(command, prepared); ready != ExitCode::ok) {
         return ready;
     }
+    if (ExitCode const ready = prepare_search(command, prepared); ready != ExitCode::ok) {
+        return ready;
+    }
     const std::string& folder = prepared.folder;
     const reports::Manifest& manifest = prepared.manifest;
     if (command.dry_run) {
@@ -213,6 +218,11 @@ ExitCode campaign_command(const CampaignCommand& command) {
     reports::Manifest played = manifest;
     for (reports::CampaignScenario& one : played.scenarios) {
         one.path = kept_path(folder, manifest, one.path);
+    }
+    std::optional<GuidedSearch> search;
+    if (prepared.search) {
+        driving.search = &search.emplace(played, prepared.before, *prepared.search,
+                                         shard_corpus_path(folder, manifest));
     }
     Driver driver{played, results, std::move(driving)};
     std::int64_t const total_ns =

@@ -31,6 +31,9 @@ struct CampaignCommand {
     std::vector<std::string> tags;  // only scenarios with all these tags, plus canaries
     bool dry_run = false;           // only prints the plan
     ProgressStyle progress = ProgressStyle::lines;
+    std::string search;               // "random" or "guided"; empty: see prepare_search()
+    std::vector<std::string> corpus;  // files, or folders of earlier campaigns
+    std::string since;                // a commit
 };
 ExitCode campaign_command(const CampaignCommand& command);
 

@@ -13,7 +13,7 @@ std::optional<ChunkPlan> ChunkOrder::next() {
     }
     bool const canary_opens =
         reach_.end() == 0 && plan_.manifest().scenarios[chosen->scenario].is_canary();
-    if (plan_.has_swarms() && swarms_ns_ <= others_ns_ && !canary_opens) {
+    if (plan_.has_swarms() && swarms_ns_ + search_ns_ <= others_ns_ && !canary_opens) {
         chosen = seek(Among::swarms).value_or(*chosen);
     }
     reach_.add(*chosen);
@@ -25,6 +25,12 @@ std::optional<ChunkPlan> ChunkOrder::next() {
 
 void ChunkOrder::charge(const ChunkPlan& plan, std::int64_t spent_ns) {
     (plan.of_swarm ? swarms_ns_ : others_ns_) += spent_ns;
+}
+
+bool ChunkOrder::is_turn_of_search() const {
+    constexpr std::int64_t later_ratio = 9;
+    std::int64_t const ratio = cursor_ < plan_.opening_end() ? 1 : later_ratio;
+    return search_ns_ < ratio * (swarms_ns_ + others_ns_);
 }
 
 std::optional<ChunkPlan> ChunkOrder::seek(Among among) {

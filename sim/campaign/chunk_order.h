@@ -44,6 +44,11 @@ public:
     /// Adds a worker's time on this chunk to one of two totals: swarm scenarios, or all others.
     void charge(const ChunkPlan& plan, std::int64_t spent_ns);
 
+    // A guided search shares the time with the plan. It has half until every scenario has had its
+    // opening chunks, and then nine tenths. It counts as a swarm.
+    [[nodiscard]] bool is_turn_of_search() const;
+    void charge_search(std::int64_t spent_ns) { search_ns_ += spent_ns; }
+
 private:
     enum class Among : std::uint8_t { all, swarms };
     /// Moves the cursor that `among` selects to the next chunk that has not begun, and returns the
@@ -56,6 +61,7 @@ private:
     std::uint64_t swarm_cursor_;
     std::int64_t swarms_ns_ = 0;
     std::int64_t others_ns_ = 0;
+    std::int64_t search_ns_ = 0;
 };
 
 }  // namespace brokersim

@@ -1,6 +1,7 @@
 // One loop that reads the workers' pipes.
 #include "sim/campaign/driver.h"
 
+#include "files/varied_path.h"
 #include "reports/diagnosis/diagnosis.h"
 #include "reports/results/merge.h"
 #include "scenarios/src/format/properties.h"
@@ -11,6 +12,7 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <utility>
 
 namespace brokersim {
 namespace {
@@ -28,6 +30,22 @@ bool expects(const reports::CampaignScenario& scenario, std::string_view rule) {
     std::string_view const property = std::string_view{scenario.expects}.substr(violates.size());
     std::vector<std::string_view> const ids = ids_of_property(property);
     return property == rule || std::find(ids.begin(), ids.end(), rule) != ids.end();
+}
+
+/// The result of a seed that has ended its worker.
+reports::SeedResult failure_of(const reports::CampaignScenario& scenario, std::uint64_t of_seed,
+                               const WorkerEnd& end) {
+    reports::SeedResult seed;
+    seed.scenario = scenario.name;
+    seed.scenario_hash = scenario.hash;
+    seed.mutant = scenario.mutant;
+    seed.seed = of_seed;
+    seed.verdict = "fail";
+    seed.violated = {end.rule()};
+    seed.signature = reports::unseen_signature(scenario.mutant, end.rule(), end.cause);
+    seed.summary = end.text;
+    seed.expected = expects(scenario, end.rule());
+    return seed;
 }
 
 }  // namespace
@@ -85,10 +103,14 @@ bool Driver::send(Slot& slot) {
         plan_.first_chunk_of(slot.job->plan.scenario) * reports::seeds_per_chunk;
     std::string const verb =
         plan_.is_listed(slot.next_k) ? fmt::format("listed {}", list_k) : "run";
-    bool const is_sent =
-        slot.process.ask(executable_for(scenario), worker,
-                         fmt::format("{} {} {} {} {}", verb, manifest_.campaign_seed, slot.next_k,
-                                     end - slot.next_k, scenario.path));
+    // The second run of a chunk also shows that coverage changes no run.
+    bool const is_covered =
+        options_.search != nullptr && scenario.mutant.empty() && !slot.job->first;
+    slot.process = is_covered ? &slot.covered : &slot.plain;
+    bool const is_sent = slot.process->ask(
+        is_covered ? options_.search->executable() : executable_for(scenario), worker,
+        fmt::format("{} {} {} {} {}", verb, manifest_.campaign_seed, slot.next_k, end - slot.next_k,
+                    scenario.path));
     no_process_ = no_process_ || !is_sent;
     return is_sent;
 }
@@ -107,20 +129,69 @@ bool Driver::assign(Slot& slot, Job job) {
     return send(slot);
 }
 
+bool Driver::begin_trial(Slot& slot) {
+    const SearchInput& input = slot.trial.emplace(options_.search->next()).input;
+    std::string const path =
+        varied_path(manifest_.scenarios[input.scenario].path, write_variation(input.variation));
+    slot.process = &slot.covered;
+    bool const is_sent = slot.process->ask(options_.search->executable(),
+                                           {options_.memory_mib, options_.seed_timeout_ns},
+                                           fmt::format("search 0 {} {}", input.seed, path));
+    no_process_ = no_process_ || !is_sent;
+    return is_sent;
+}
+
+void Driver::end_trial(Slot& slot, const reports::SeedResult& run) {
+    count(run);
+    options_.search->on_trial(*slot.trial, std::exchange(slot.feedback, {}), run);
+    slot.trial.reset();
+}
+
+void Driver::write_search_news(GuidedSearch::Flush flush) {
+    if (options_.search == nullptr) {
+        return;
+    }
+    GuidedSearch::News const news = options_.search->take_news(state_.elapsed_ns, flush);
+    for (const std::string& line : news.lines) {
+        write(line);
+    }
+    for (const ClosedChunk& closed : news.chunks) {
+        record(closed.chunk, closed.seeds, false);
+    }
+}
+
+bool Driver::give_work(Slot& slot) {
+    if (options_.search != nullptr && again_.empty() && order_.is_turn_of_search()) {
+        return begin_trial(slot);
+    }
+    std::optional<Job> job = next_job();
+    return job && assign(slot, std::move(*job));
+}
+
 void Driver::write(const std::string& line) {
     disk_full_ = disk_full_ || !results_.append(line);
 }
 
 void Driver::on_line(Slot& slot, const std::string& line) {
-    if (!slot.job || line.starts_with("@ ")) {
+    if (!slot.is_busy() || line.starts_with("@ ")) {
         return;
     }
-    if (line == "done") {
+    if (std::optional<Feedback> feedback = read_feedback(line)) {
+        slot.feedback = std::move(*feedback);
+        return;
+    }
+    if (slot.job && line == "done") {
         finish(slot);
         return;
     }
     reports::ResultLine const result = reports::parse_result_line(line);
-    if (result.type == "seed" && result.seed.k == slot.next_k) {
+    if (result.type == "seed" && slot.trial) {
+        end_trial(slot, result.seed);
+    } else if (result.type == "seed" && result.seed.k == slot.next_k) {
+        if (slot.process == &slot.covered) {
+            options_.search->on_planned(slot.job->plan.scenario, std::exchange(slot.feedback, {}),
+                                        result.seed);
+        }
         take(slot, result.seed);
     }
 }
@@ -142,6 +213,7 @@ void Driver::kill_workers() {
         discard_chunk(*slot);
     }
     slots_.clear();
+    write_search_news(GuidedSearch::Flush::now);
 }
 
 void Driver::take(Slot& slot, const reports::SeedResult& seed) {
@@ -152,10 +224,14 @@ void Driver::take(Slot& slot, const reports::SeedResult& seed) {
     }
     slot.next_k = seed.k + 1;
     if (counts_seeds(slot)) {
-        ++state_.seeds;
-        state_.virtual_ns += seed.virtual_ns;
-        state_.probes.insert(seed.probes.begin(), seed.probes.end());
+        count(seed);
     }
+}
+
+void Driver::count(const reports::SeedResult& seed) {
+    ++state_.seeds;
+    state_.virtual_ns += seed.virtual_ns;
+    state_.probes.insert(seed.probes.begin(), seed.probes.end());
 }
 
 void Driver::finish(Slot& slot) {
@@ -166,7 +242,7 @@ void Driver::finish(Slot& slot) {
     // run may finish when it is repeated.
     bool const compares = chunk.cut_off == 0;
     if (job.first && !compares) {
-        slot.process.stop();
+        slot.process->stop();
         return;
     }
     if (job.first) {
@@ -188,17 +264,21 @@ void Driver::finish(Slot& slot) {
         ++state_.rechecked;
         write(reports::to_json(recheck));
         // Do not reuse this worker: it was started with a perturbed environment for the comparison.
-        slot.process.stop();
+        slot.process->stop();
         return;
     }
     bool const known = options_.done.contains(chunk.chunk);
     if (job.plan.twice && !slot.lost && compares) {
         again_.push_back(Job{job.plan, chunk, 0});
     }
-    if (known) {
-        return;  // an earlier attempt recorded this chunk; it ran again only to be compared
+    if (!known) {  // else an earlier attempt recorded it, and it ran again only to be compared
+        record(chunk, slot.seeds, manifest_.scenarios[job.plan.scenario].is_canary());
     }
-    for (const reports::SeedResult& seed : slot.seeds) {
+}
+
+void Driver::record(const reports::ChunkResult& chunk,
+                    const std::vector<reports::SeedResult>& seeds, bool is_canary) {
+    for (const reports::SeedResult& seed : seeds) {
         write(reports::to_json(seed));
         auto& signatures = seed.mutant.empty() ? state_.signatures : state_.planted;
         if (reports::is_finding(seed) && ++signatures[seed.signature] == 1) {
@@ -210,7 +290,7 @@ void Driver::finish(Slot& slot) {
     }
     write(reports::to_json(chunk));
     ++state_.chunks;
-    if (!manifest_.scenarios[job.plan.scenario].is_canary()) {
+    if (!is_canary) {
         state_.failed += chunk.failed;
         state_.voided += chunk.voided;
         state_.inconclusive += chunk.inconclusive;
@@ -222,19 +302,15 @@ void Driver::on_worker_end(Slot& slot, const WorkerEnd& end) {
         on_trouble(slot, end.text);
         return;
     }
-    const reports::CampaignScenario& scenario = manifest_.scenarios[slot.job->plan.scenario];
-    reports::SeedResult seed;
-    seed.scenario = scenario.name;
-    seed.scenario_hash = scenario.hash;
-    seed.mutant = scenario.mutant;
+    if (slot.trial) {
+        const SearchInput& input = slot.trial->input;
+        end_trial(slot, failure_of(manifest_.scenarios[input.scenario], input.seed, end));
+        return;
+    }
+    reports::SeedResult seed =
+        failure_of(manifest_.scenarios[slot.job->plan.scenario], plan_.seed_at(slot.next_k), end);
     seed.k = slot.next_k;
-    seed.seed = plan_.seed_at(slot.next_k);
     seed.listed = plan_.is_listed(slot.next_k);
-    seed.verdict = "fail";
-    seed.violated = {end.rule()};
-    seed.signature = reports::unseen_signature(scenario.mutant, end.rule(), end.cause);
-    seed.summary = end.text;
-    seed.expected = expects(scenario, end.rule());
     slot.lost = true;
     take(slot, seed);
     // Continue with the chunk's next seed, unless this is the determinism rerun (the crash or hang
@@ -249,9 +325,17 @@ void Driver::on_worker_end(Slot& slot, const WorkerEnd& end) {
 }
 
 void Driver::on_trouble(Slot& slot, const std::string& trouble) {
+    ++state_.troubles;
+    if (slot.trial) {
+        const auto& [scenario, seed, variation] = slot.trial->input;
+        write(reports::to_json(reports::Trouble{
+            varied_path(manifest_.scenarios[scenario].name, write_variation(variation)), seed,
+            trouble}));
+        slot.trial.reset();
+        return;
+    }
     const reports::CampaignScenario& scenario = manifest_.scenarios[slot.job->plan.scenario];
     std::uint64_t const seed = plan_.seed_at(slot.next_k);
-    ++state_.troubles;
     discard_chunk(slot);
     write(reports::to_json(reports::Trouble{scenario.name, seed, trouble, slot.job->plan.chunk}));
     Job job = std::move(*slot.job);
@@ -265,8 +349,8 @@ void Driver::poll_workers() {
     std::vector<WorkerProcess*> workers;
     std::vector<Slot*> busy_slots;
     for (const std::unique_ptr<Slot>& slot : slots_) {
-        if (slot->job) {
-            workers.push_back(&slot->process);
+        if (slot->is_busy()) {
+            workers.push_back(slot->process);
             busy_slots.push_back(slot.get());
         }
     }
@@ -274,11 +358,15 @@ void Driver::poll_workers() {
     std::int64_t const now_ns = wall_clock_ns();
     for (std::size_t i = 0; i < news.size(); ++i) {
         Slot& slot = *busy_slots[i];
-        order_.charge(slot.job->plan, now_ns - charged_until_ns_);
+        if (slot.job) {
+            order_.charge(slot.job->plan, now_ns - charged_until_ns_);
+        } else {
+            order_.charge_search(now_ns - charged_until_ns_);
+        }
         for (const std::string& line : news[i].lines) {
             on_line(slot, line);
         }
-        if (news[i].end && slot.job) {
+        if (news[i].end && slot.is_busy()) {
             on_worker_end(slot, *news[i].end);
         }
     }
@@ -287,7 +375,7 @@ void Driver::poll_workers() {
 
 bool Driver::busy() const {
     return std::any_of(slots_.begin(), slots_.end(),
-                       [](const std::unique_ptr<Slot>& slot) { return slot->job.has_value(); });
+                       [](const std::unique_ptr<Slot>& slot) { return slot->is_busy(); });
 }
 
 DriverEnd Driver::run(const std::function<void(const DriverState&)>& tell) {
@@ -315,12 +403,11 @@ DriverEnd Driver::run(const std::function<void(const DriverState&)>& tell) {
         }
         for (const std::unique_ptr<Slot>& slot : slots_) {
             bool const may_begin = !stopping_since && (!budget_over || !again_.empty());
-            if (slot->job || !may_begin) {
+            if (slot->is_busy() || !may_begin) {
                 continue;
             }
-            std::optional<Job> job = next_job();
-            plan_over = !job;
-            if (!job || !assign(*slot, std::move(*job))) {
+            plan_over = !give_work(*slot);
+            if (plan_over) {
                 break;
             }
         }
@@ -331,6 +418,7 @@ DriverEnd Driver::run(const std::function<void(const DriverState&)>& tell) {
         if (!no_process_) {
             poll_workers();
         }
+        write_search_news(GuidedSearch::Flush::if_due);
         tell(state_);
     }
     kill_workers();

@@ -2,6 +2,7 @@
 //
 // Happy path: each slot has a worker; the worker receives a chunk and answers seed by seed, and the
 // chunk's line is written after its last seed. Chunks that run twice are compared at once.
+// In a guided campaign a slot may get one trial of the search instead of a chunk.
 // Failure modes: a worker dies (the seed that it was running is a finding, or a machine problem if
 // the worker was out of memory or killed from outside; a new worker continues the chunk); a seed
 // exceeds the time limit (its worker is killed, a finding); the disk is full (everything stops,
@@ -10,6 +11,7 @@
 
 #include "reports/results/results.h"
 #include "sim/campaign/chunk_order.h"
+#include "sim/campaign/guided_search.h"
 #include "sim/campaign/result_file.h"
 #include "sim/harness/seed_plan.h"
 #include "sim/process/worker_count.h"
@@ -63,7 +65,8 @@ struct DriverOptions {
     /// The chunks that earlier attempts began. Unfinished ones run even if the time budget is used
     /// up.
     Reach reach;
-    std::function<bool()> stop;  // polled a few times a second
+    std::function<bool()> stop;      // polled a few times a second
+    GuidedSearch* search = nullptr;  // nullptr: the campaign is random
 };
 
 enum class DriverEnd : std::uint8_t { done, budget, stopped, disk_full, no_process, failures };
@@ -89,17 +92,32 @@ private:
         std::uint32_t troubles = 0;
     };
     struct Slot {
-        WorkerProcess process;
+        WorkerProcess plain;
+        /// Of brokersim-search. It stays while the other one runs, since it starts slowly.
+        WorkerProcess covered;
+        WorkerProcess* process = &plain;  // the one that was asked last
         std::optional<Job> job;
-        std::uint64_t next_k = 0;  // index of the current or next seed
+        std::optional<Searcher::Trial> trial;  // instead of a job
+        Feedback feedback;                     // of the seed whose line comes next
+        std::uint64_t next_k = 0;              // index of the current or next seed
         reports::ChunkResult chunk;
         std::vector<reports::SeedResult> seeds;  // to be written to the result file
         bool lost = false;  // a seed crashed or hung, so the chunk's hash cannot be compared
+
+        [[nodiscard]] bool is_busy() const { return job || trial; }
     };
 
     std::optional<Job> next_job();
     bool assign(Slot& slot, Job job);
     bool send(Slot& slot);
+    /// Returns false if the plan is used up, or no process can start.
+    bool give_work(Slot& slot);
+    bool begin_trial(Slot& slot);
+    void end_trial(Slot& slot, const reports::SeedResult& run);
+    void write_search_news(GuidedSearch::Flush flush);
+    void record(const reports::ChunkResult& chunk, const std::vector<reports::SeedResult>& seeds,
+                bool is_canary);
+    void count(const reports::SeedResult& seed);
     void on_line(Slot& slot, const std::string& line);
     void take(Slot& slot, const reports::SeedResult& seed);
     void finish(Slot& slot);

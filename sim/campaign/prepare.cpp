@@ -186,6 +186,8 @@ ExitCode join(const CampaignCommand& command, PreparedCampaign& campaign) {
     theirs->known = campaign.manifest.known;
     theirs->timeout_ns = campaign.manifest.timeout_ns;
     theirs->memory_mib = campaign.manifest.memory_mib;
+    theirs->is_guided = campaign.manifest.is_guided;
+    theirs->since = campaign.manifest.since;
     campaign.manifest = std::move(*theirs);
     std::vector<std::string> mutants;
     for (const reports::CampaignScenario& one : campaign.manifest.scenarios) {
@@ -310,6 +312,7 @@ void show_plan(const PreparedCampaign& campaign) {
     }
     std::optional<std::uint64_t> const chunks = plan.chunks_of(0, 1);
     std::size_t const done = campaign.before.chunks().size();
+    say(manifest.is_guided ? "a guided search gets half of the time, and later nine tenths\n" : "");
     say(fmt::format(
         "{} scenarios, {}{}\n", manifest.scenarios.size(),
         chunks ? fmt::format("{} chunks of at most {} seeds", *chunks, reports::seeds_per_chunk)

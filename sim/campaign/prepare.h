@@ -5,9 +5,11 @@
 #include "reports/results/merge.h"
 #include "reports/results/results.h"
 #include "sim/campaign/campaign_command.h"
+#include "sim/campaign/guided_search.h"
 #include "sim/process/exit_code.h"
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -22,6 +24,7 @@ struct PreparedCampaign {
     std::int64_t budget_ns = 0;  // for this attempt; 0: no time limit
     bool is_used_up = false;     // earlier attempts used the whole budget; only the reports remain
     bool is_begun = false;       // the folder has a manifest
+    std::optional<SearchInputs> search;  // of a guided campaign
 };
 
 /// Reads and checks all inputs of the campaign, and writes nothing, so that a dry run fails exactly

@@ -7,6 +7,7 @@
 #include "files/output.h"
 #include "files/reserved_space.h"
 #include "files/text_input.h"
+#include "files/varied_path.h"
 #include "files/write_file.h"
 #include "reports/diagnosis/diagnosis.h"
 #include "reports/pages/campaign_page.h"
@@ -15,6 +16,7 @@
 #include "scenarios/src/load/parser.h"
 #include "sim/campaign/campaign_folder.h"
 #include "sim/campaign/campaign_pins.h"
+#include "sim/campaign/corpus_folder.h"
 #include "sim/campaign/kept_scenarios.h"
 #include "sim/harness/bundle.h"
 #include "sim/harness/regress.h"
@@ -62,7 +64,7 @@ void write_bare_bundle(const std::string& folder, const reports::Manifest& manif
     repro.scenario_name = outcome.scenario->name;
     repro.scenario_path = path;
     repro.scenario_json = recorded_scenario(*outcome.scenario);
-    repro.scenario_hash = seed.scenario_hash;
+    repro.scenario_hash = fmt::format("{:016x}", outcome.scenario->hash);
     repro.seed = seed.seed;
     repro.source = manifest.source;
     repro.commit = manifest.commit;
@@ -149,7 +151,8 @@ void replay_into_bundle(const files::path& folder, const std::string& kept_in,
     if (path.empty()) {
         return;
     }
-    std::string const kept = kept_path(kept_in, manifest, path);
+    std::string const kept = varied_path(kept_path(kept_in, manifest, path), seed.variation);
+    path = varied_path(path, seed.variation);
     if (reports::is_unseen(seed)) {
         write_bare_bundle((folder / reports::bundle_path(seed)).string(), manifest, seed, kept,
                           path);
@@ -184,7 +187,11 @@ void set_foreign_aside(const files::path& bundle, const reports::Manifest& manif
     bool const has_own_run = repro->trace_hash == seed.trace_hash ||
                              repro->source == manifest.source ||
                              repro->source == source_id().source;
-    if (repro->scenario_hash == seed.scenario_hash && has_own_run) {
+    // The hash in a bundle includes the variation.
+    bool const has_own_scenario = seed.variation.empty()
+                                      ? repro->scenario_hash == seed.scenario_hash
+                                      : repro->scenario_name == seed.scenario;
+    if (has_own_scenario && has_own_run) {
         return;
     }
     std::error_code error;
@@ -395,6 +402,11 @@ ExitCode publish(const std::string& folder, const reports::Merge& merge,
                                {"summary.json", reports::summary_json(summary)},
                                {"junit.xml", reports::junit_xml(summary, merge)}};
     bool const is_merge = !options.merged.folders.empty();
+    if (std::vector<std::string> const corpora =
+            shard_corpora_in(is_merge ? options.merged.folders : std::vector{folder});
+        !corpora.empty()) {
+        pages.emplace_back(joined_corpus_file, write_corpus(gather_corpus(corpora)));
+    }
     if (is_merge) {
         pages.emplace_back(last_merge_file, last_merge_json(folder, options.merged));
     }

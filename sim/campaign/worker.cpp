@@ -2,7 +2,8 @@
 #include "sim/campaign/worker.h"
 
 #include "reports/results/results.h"
-#include "scenarios/src/load/parser.h"
+#include "scenarios/src/load/scenario_cache.h"
+#include "sim/coverage/coverage.h"
 #include "sim/harness/run_text.h"
 #include "sim/harness/scenario_files.h"
 #include "sim/harness/scenario_runs.h"
@@ -12,13 +13,13 @@
 #include "sim/planted/source_id.h"
 #include "sim/process/watched_process.h"
 #include "sim/run/run.h"
+#include "sim/search/searcher.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <csignal>
 #include <cstdio>
 #include <iostream>
-#include <map>
 #include <sstream>
 #include <sys/resource.h>
 #include <unistd.h>
@@ -110,76 +111,108 @@ void limit_memory(std::uint64_t mib) {
     }
 }
 
-}  // namespace
-
-ExitCode worker_command(const WorkerCommand& command) {
-    std::signal(SIGPIPE, SIG_IGN);  // answer() reports a closed pipe
-    attach_to_watchdog();
-    limit_memory(command.memory_mib);
-    RunLimit limit;
-    std::map<std::string, Scenario> loaded;
-    for (std::string line; std::getline(std::cin, line);) {
+/// Answers one request after the other.
+class Worker {
+public:
+    /// Returns ok if the worker can go on.
+    ExitCode serve(const std::string& line) {
         std::istringstream words{line};
         std::string verb;
+        words >> verb;
+        if (verb == "source") {
+            return code_of(answer(source_id().source));
+        }
+        if (verb == "limit") {
+            words >> limit_.cpu_ns;
+            return ExitCode::ok;
+        }
+        if (verb == "bundle") {
+            return run_bundle(rest_of(words), limit_);
+        }
+        if (verb == "search" || verb == "try") {
+            return run_one(verb == "try", words);
+        }
+        return verb == "run" || verb == "listed" || verb == "measure" ? run_chunk(verb, words)
+                                                                      : ExitCode::usage;
+    }
+
+private:
+    static ExitCode code_of(bool has_answered) {
+        return has_answered ? ExitCode::ok : ExitCode::environment;
+    }
+    static std::string rest_of(std::istream& words) {
+        std::string rest;
+        std::getline(words >> std::ws, rest);
+        return rest;
+    }
+
+    /// measures: the bug of this executable, or none, replaces the one that the file plants.
+    tl::expected<const Scenario*, ExitCode> load(const std::string& path, bool measures) {
+        if (path.empty()) {
+            return tl::unexpected(ExitCode::usage);
+        }
+        auto const scenario = scenarios_.get(path);
+        if (!scenario) {
+            say(scenario.error());
+            return tl::unexpected(ExitCode::scenario);
+        }
+        if (measures) {
+            (*scenario)->plant = planted_mutant();
+        } else if (mutant_name((*scenario)->plant) != planted_mutant()) {
+            return tl::unexpected(ExitCode::unsupported);
+        }
+        return *scenario;
+    }
+
+    /// Answers the feedback, if this executable has coverage.
+    RunResult play(const Scenario& scenario, std::uint64_t seed, bool measures) {
+        if (!has_coverage()) {
+            return run_timed(scenario, seed, {.diagnose = !measures}, limit_);
+        }
+        recorder_.begin_run();
+        RunResult run =
+            run_timed(scenario, seed, {.observer = &recorder_, .diagnose = !measures}, limit_);
+        answer(write_feedback(recorder_.end_run()));  // the seed line will notice a closed pipe
+        return run;
+    }
+
+    ExitCode run_one(bool measures, std::istream& words) {
+        std::uint64_t k = 0;
+        std::uint64_t seed = 0;
+        words >> k >> seed;
+        auto const scenario = load(rest_of(words), measures);
+        if (!scenario) {
+            return scenario.error();
+        }
+        RunResult const run = play(**scenario, seed, measures);
+        return code_of(answer(reports::to_json(result_of(**scenario, k, run))));
+    }
+
+    ExitCode run_chunk(const std::string& verb, std::istream& words) {
+        std::uint64_t list_k = 0;
         std::uint64_t campaign_seed = 0;
         std::uint64_t first = 0;
         std::uint64_t count = 0;
-        std::string path;
-        words >> verb;
-        if (verb == "source") {
-            if (!answer(source_id().source)) {
-                return ExitCode::environment;
-            }
-            continue;
-        }
-        if (verb == "limit") {
-            words >> limit.cpu_ns;
-            continue;
-        }
-        if (verb == "bundle") {
-            std::getline(words >> std::ws, path);
-            if (ExitCode const ran = run_bundle(path, limit); ran != ExitCode::ok) {
-                return ran;
-            }
-            continue;
-        }
-        std::uint64_t list_k = 0;
         if (verb == "listed") {
             words >> list_k;
         }
         words >> campaign_seed >> first >> count;
-        std::getline(words >> std::ws, path);
         bool const measures = verb == "measure";
-        if ((verb != "run" && verb != "listed" && !measures) || path.empty()) {
-            return ExitCode::usage;
+        auto const scenario = load(rest_of(words), measures);
+        if (!scenario) {
+            return scenario.error();
         }
-        auto scenario = loaded.find(path);
-        if (scenario == loaded.end()) {
-            ParseOutcome outcome = parse_scenario(path);
-            if (!outcome.scenario) {
-                say(render_text(outcome.diagnostics, 1));
-                return ExitCode::scenario;
-            }
-            scenario = loaded.emplace(path, std::move(*outcome.scenario)).first;
-        }
-        if (measures) {
-            scenario->second.plant = planted_mutant();
-        } else if (mutant_name(scenario->second.plant) != planted_mutant()) {
-            return ExitCode::unsupported;
-        }
+        const std::vector<std::uint64_t>& list = (*scenario)->run.seed_list;
         for (std::uint64_t k = first; k < first + count; ++k) {
             if (!answer(fmt::format("@ {}", k))) {
                 return ExitCode::environment;
             }
-            RunOptions options;
-            options.diagnose = !measures;
-            const std::vector<std::uint64_t>& list = scenario->second.run.seed_list;
             std::uint64_t const place = k - list_k;
             bool const is_listed = verb == "listed" && place < list.size();
             std::uint64_t const seed =
                 is_listed ? list[place] : SeedPlan::seed_of(campaign_seed, k);
-            RunResult const run = run_timed(scenario->second, seed, options, limit);
-            reports::SeedResult result = result_of(scenario->second, k, run);
+            RunResult const run = play(**scenario, seed, measures);
+            reports::SeedResult result = result_of(**scenario, k, run);
             result.listed = is_listed;
             if (!answer(reports::to_json(result))) {
                 return ExitCode::environment;
@@ -188,11 +221,26 @@ ExitCode worker_command(const WorkerCommand& command) {
                 break;  // one finding of the planted bug is enough
             }
         }
-        if (!answer("done")) {
-            return ExitCode::environment;
-        }
+        return code_of(answer("done"));
     }
-    return ExitCode::ok;
+
+    RunLimit limit_;
+    ScenarioCache scenarios_;
+    FeedbackRecorder recorder_{SearchPolicy{}.state_share > 0};
+};
+
+}  // namespace
+
+ExitCode worker_command(const WorkerCommand& command) {
+    std::signal(SIGPIPE, SIG_IGN);  // answer() reports a closed pipe
+    attach_to_watchdog();
+    limit_memory(command.memory_mib);
+    Worker worker;
+    ExitCode code = ExitCode::ok;
+    for (std::string line; code == ExitCode::ok && std::getline(std::cin, line);) {
+        code = worker.serve(line);
+    }
+    return code;
 }
 
 }  // namespace brokersim

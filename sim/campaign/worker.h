@@ -6,12 +6,15 @@
 //   listed LIST_K SEED ...        as "run", but seed LIST_K + N is the N-th that the file lists
 //   measure SEED ...              as "run", but with the bug of this executable (or none) in place
 //                                 of the one that the file plants, and without a diagnosis
+//   search K SEED PATH            one run, whose own seed is SEED; answers its seed line
+//   try K SEED PATH               as "search", but with the bug and the checks of "measure"
 //   bundle PATH                   repeats the run of a bundle; answers its seed line
 //   source                        answers the source id
 //   limit NS                      sets the CPU time after which each later run is cut off
 //
-// SEED is the campaign's seed. A worker keeps no other state: if it is killed, only the current
-// seed is lost, and the driver knows which one. The driver's side is sim/process/worker_process.h.
+// brokersim-search precedes each seed line with the run's feedback (sim/search/feedback.h).
+// Elsewhere SEED is the campaign's seed. If a worker is killed, only the current seed is lost, and
+// the driver knows which one. The driver's side is sim/process/worker_process.h.
 #pragma once
 
 #include "sim/process/exit_code.h"

@@ -1,12 +1,15 @@
 // Options of `campaign`, `merge`, `status` and `regress`, and of the workers' hidden commands.
 #include "sim/command/campaign_cli.h"
 
+#include "files/write_file.h"
 #include "sim/campaign/campaign_command.h"
+#include "sim/campaign/list_command.h"
 #include "sim/campaign/merge_command.h"
 #include "sim/campaign/worker.h"
 #include "sim/command/options.h"
 #include "sim/command/out_option.h"
 #include "sim/command/run_command.h"
+#include "sim/coverage/code_map.h"
 #include "sim/harness/bundle.h"
 #include "sim/harness/regress.h"
 #include "sim/harness/scenario_files.h"
@@ -45,6 +48,16 @@ ExitCode bundle_command(const BundleCommand& command) {
     return ExitCode::ok;
 }
 
+/// `code-map`, hidden: the build stores the map of brokersim-search.
+ExitCode code_map_command(const std::string& path) {
+    auto const written = map_own_code().and_then(
+        [&](const CodeMap& map) { return write_file(path, write_code_map(map)); });
+    say(written ? "" : fmt::format("brokersim: {}: {}\n", path, written.error()));
+    return written ? ExitCode::ok : ExitCode::environment;
+}
+
+}  // namespace
+
 std::int64_t budget_or_throw(const std::string& option, const std::string& text) {
     std::optional<std::int64_t> const budget = parse_budget(text);
     if (!budget) {
@@ -52,8 +65,6 @@ std::int64_t budget_or_throw(const std::string& option, const std::string& text)
     }
     return *budget;
 }
-
-}  // namespace
 
 struct CampaignWords {
     explicit CampaignWords(CLI::App& app)
@@ -64,12 +75,25 @@ struct CampaignWords {
           status_app{*app.add_subcommand("status", "show the progress of a campaign")},
           regress_app{*app.add_subcommand("regress", "replay the pinned failures")},
           worker_app{*app.add_subcommand("worker", "")},
-          bundle_app{*app.add_subcommand("bundle", "")} {
+          bundle_app{*app.add_subcommand("bundle", "")},
+          list_app{*app.add_subcommand("search", "")},
+          map_app{*app.add_subcommand("code-map", "")} {
         campaign_app.add_option("scenario", campaign.scenarios,
                                 "files, folders or names (default: the library)");
         campaign_app.add_option("--budget", budget, "time limit: 90s, 10m, 8h");
         seeds = campaign_app.add_option("--seeds", seed_count, "total number of seeds")
                     ->check(CLI::Range(std::int64_t{0}, std::int64_t{1'000'000'000'000}));
+        campaign_app
+            .add_option("--search", campaign.search,
+                        "guided: vary the runs that reach rare code; random: only draw seeds "
+                        "(default: random, unless --corpus or --since is given)")
+            ->check(CLI::IsMember({"guided", "random"}));
+        campaign_app
+            .add_option("--corpus", campaign.corpus,
+                        "begin with the corpus of this campaign folder or file; may be repeated")
+            ->allow_extra_args(false);
+        campaign_app.add_option("--since", campaign.since,
+                                "aim at the lines of the broker that differ from this commit");
         campaign_app.add_option("--seed", seed, "seed of the campaign (default: a new one)");
         campaign_app
             .add_option("-j,--jobs", campaign.jobs,
@@ -131,6 +155,16 @@ struct CampaignWords {
         bundle_app.add_option("--seed", bundle.seed)->required();
         bundle_app.add_option("--out", bundle.out)->required();
         bundle_app.add_flag("--repro-only", bundle.repro_only);
+        map_app.group("");
+        map_app.add_option("file", map_path)->required();
+        list_app.group("");
+        list_app.add_option("scenario", list.scenarios);
+        list_app.add_option("--search", search)->required();
+        list_app.add_option("--corpus", list.corpus)->allow_extra_args(false);
+        list_app.add_option("--varied", list.policy.varied_share)->check(CLI::Range(0.0, 1.0));
+        list_app.add_option("--states", list.policy.state_share)->check(CLI::Range(0.0, 1.0));
+        list_app.add_option("--budget", budget)->required();
+        list_app.add_option("--seed", seed)->required();
     }
 
     CLI::App& campaign_app;
@@ -139,6 +173,10 @@ struct CampaignWords {
     CLI::App& regress_app;
     CLI::App& worker_app;
     CLI::App& bundle_app;
+    CLI::App& list_app;
+    CLI::App& map_app;
+    std::string map_path;
+    ListCommand list;
     CampaignCommand campaign;
     MergeCommand merge;
     RegressCommand regress;
@@ -147,6 +185,7 @@ struct CampaignWords {
     CLI::Option* seeds = nullptr;
     std::int64_t seed_count = 0;
     std::string budget;
+    std::string search;
     std::string seed;
     ShardWords shard;
     bool fail_fast = false;
@@ -164,7 +203,8 @@ CampaignCli::~CampaignCli() = default;
 bool CampaignCli::asked() const {
     return words_->campaign_app.parsed() || words_->merge_app.parsed() ||
            words_->status_app.parsed() || words_->regress_app.parsed() ||
-           words_->worker_app.parsed() || words_->bundle_app.parsed();
+           words_->worker_app.parsed() || words_->bundle_app.parsed() ||
+           words_->list_app.parsed() || words_->map_app.parsed();
 }
 
 ExitCode CampaignCli::run(const std::vector<std::string>& arguments) const {
@@ -173,6 +213,15 @@ ExitCode CampaignCli::run(const std::vector<std::string>& arguments) const {
     }
     if (words_->bundle_app.parsed()) {
         return bundle_command(words_->bundle);
+    }
+    if (words_->map_app.parsed()) {
+        return code_map_command(words_->map_path);
+    }
+    if (words_->list_app.parsed()) {
+        words_->list.budget_ns = budget_or_throw("--budget", words_->budget);
+        words_->list.seed = seed_or_throw(words_->seed);
+        words_->list.is_guided = words_->search == "guided";
+        return list_command(words_->list);
     }
     if (words_->merge_app.parsed()) {
         return merge_command(words_->merge);

@@ -31,4 +31,7 @@ private:
     std::unique_ptr<CampaignWords> words_;
 };
 
+/// Parses the time that an option gives, or throws CLI::ValidationError.
+std::int64_t budget_or_throw(const std::string& option, const std::string& text);
+
 }  // namespace brokersim

@@ -8,11 +8,11 @@
 #include "files/write_file.h"
 #include "reports/results/groups.h"
 #include "sim/command/run_command.h"
+#include "sim/coverage/coverage.h"
 #include "sim/harness/bundle.h"
 #include "sim/harness/scenario_files.h"
 #include "sim/harness/scenario_runs.h"
 #include "sim/harness/subject.h"
-#include "sim/locate/coverage.h"
 #include "sim/locate/locate.h"
 #include "sim/process/stop_signal.h"
 

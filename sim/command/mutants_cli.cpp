@@ -1,6 +1,7 @@
 // Options of `mutants list` and `mutants run`.
 #include "sim/command/mutants_cli.h"
 
+#include "sim/command/campaign_cli.h"
 #include "sim/command/out_option.h"
 #include "sim/command/run_command.h"
 #include "sim/mutants/mutants_command.h"
@@ -37,9 +38,25 @@ struct MutantsWords {
             .add_option("-j,--jobs", command.jobs,
                         "campaigns at once (default: one per usable processor, if memory allows)")
             ->check(CLI::Range(1, 1024));
-        run_app.add_flag("--shrink", command.shrink, "also shrink the scenario of each finding");
-        run_app.add_flag("--update", command.update,
-                         "store the figures in the scoreboard as accepted");
+        CLI::Option* const shrink = run_app.add_flag("--shrink", command.shrink,
+                                                     "also shrink the scenario of each finding");
+        CLI::Option* const update = run_app.add_flag(
+            "--update", command.update, "store the figures in the scoreboard as accepted");
+        CLI::Option* const search =
+            run_app
+                .add_option("--search", command.search,
+                            "random or guided: measure the processor time of this search over the "
+                            "library, in 5 campaigns")
+                ->check(CLI::IsMember({"random", "guided"}))
+                ->excludes(seeds, shrink, update);
+        run_app.add_option("--budget", budget, "processor time of each search (default: 1m)")
+            ->needs(search);
+        run_app
+            .add_option(
+                "--runs", command.run_lists,
+                "measure with the runs that `search` has listed in this file; may be repeated")
+            ->allow_extra_args(false)
+            ->excludes(search, seeds, campaigns, shrink, update);
         run_app.add_flag("--json", command.json, "one JSON object per line on stdout");
         run_app
             .add_option("--out", command.out,
@@ -56,6 +73,7 @@ struct MutantsWords {
     std::int64_t campaign_count = 0;
     std::int64_t seed_count = 0;
     std::string seed;
+    std::string budget = "1m";
 };
 
 MutantsCli::MutantsCli(CLI::App& app) : words_{std::make_unique<MutantsWords>(app)} {}
@@ -79,6 +97,7 @@ ExitCode MutantsCli::run() const {
     if (!words_->seed.empty()) {
         command.seed = seed_or_throw(words_->seed);
     }
+    command.budget_ns = budget_or_throw("--budget", words_->budget);
     return run_mutants(command);
 }
 

@@ -74,7 +74,8 @@ bool SeedPlan::has_swarms() const {
 }
 
 bool SeedPlan::has(std::uint64_t chunk) const {
-    return chunk < opening_end_ ? opened_by(chunk).has_value() : chunk < end_.value_or(UINT64_MAX);
+    return chunk < opening_end_ ? opened_by(chunk).has_value()
+                                : chunk < end_.value_or(reports::first_search_chunk);
 }
 
 std::optional<std::uint64_t> SeedPlan::chunks_of(std::uint32_t shard, std::uint32_t shards) const {

@@ -45,6 +45,7 @@ public:
     [[nodiscard]] bool has_swarms() const;
     /// All chunks have a number below this; nothing if only time limits the campaign.
     [[nodiscard]] std::optional<std::uint64_t> end() const { return end_; }
+    [[nodiscard]] std::uint64_t opening_end() const { return opening_end_; }
     /// Whether the plan has a chunk with this number.
     [[nodiscard]] bool has(std::uint64_t chunk) const;
     /// How many chunks shard i of n has; nothing if only time limits the campaign.

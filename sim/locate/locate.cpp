@@ -2,7 +2,7 @@
 #include "sim/locate/locate.h"
 
 #include "reports/results/groups.h"
-#include "sim/locate/symbols.h"
+#include "sim/coverage/symbols.h"
 #include "sim/process/own_executable.h"
 
 #include <utility>

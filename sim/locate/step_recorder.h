@@ -1,7 +1,7 @@
 // StepRecorder: which code ran in each step of the brokers of a run.
 #pragma once
 
-#include "sim/locate/coverage.h"
+#include "sim/coverage/coverage.h"
 #include "sim/oracle/observer.h"
 
 #include <cstdint>

@@ -2,6 +2,7 @@
 // localisation, with the steps of brokers in place of test cases).
 #pragma once
 
+#include "sim/coverage/symbols.h"
 #include "sim/locate/step_recorder.h"
 
 #include <cstdint>
@@ -23,13 +24,6 @@ public:
 private:
     std::vector<double> sums_;
     std::uint64_t failures_ = 0;
-};
-
-/// A place in the sources of the broker.
-struct CodePlace {
-    std::string function;  // empty: the address is in no function of a broker source file
-    std::string file;      // such as broker_core/wal/wal.cpp
-    std::uint32_t line = 0;
 };
 
 struct SuspectFunction {

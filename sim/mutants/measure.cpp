@@ -46,9 +46,19 @@ void Measurer::ask(Slot& slot, bool clean) {
     const Measurement& measurement = all_[slot.measurement];
     const std::string& executable = clean ? options_.clean : measurement.executable;
     slot.asks_clean = clean;
-    std::string const request =
-        fmt::format("measure {} {} 1 {}", campaign_seed(options_.seed, slot.campaign),
-                    slot.outcome->seeds, measurement.scenario);
+    std::uint64_t const index = slot.outcome->seeds;
+    std::string request =
+        fmt::format("measure {} {} 1 {}", campaign_seed(options_.seed, slot.campaign), index,
+                    measurement.scenario);
+    if (options_.listed) {
+        const ListedRun* const run = options_.listed(slot.campaign, index);
+        if (run == nullptr) {
+            finish(slot);
+            return;
+        }
+        slot.outcome->run = *run;
+        request = fmt::format("try {} {} {}", index, run->seed, run->path);
+    }
     if (!asked(slot).ask(executable, {options_.memory_mib, options_.seed_timeout_ns}, request)) {
         slot.outcome->trouble = "cannot start another process";
         finish(slot);
@@ -103,7 +113,9 @@ reports::SeedResult Measurer::lost(const Slot& slot, const std::string& violated
                                    const std::string& summary) const {
     reports::SeedResult result;
     result.k = slot.outcome->seeds;
-    result.seed = SeedPlan::seed_of(campaign_seed(options_.seed, slot.campaign), result.k);
+    result.seed = options_.listed
+                      ? slot.outcome->run.seed
+                      : SeedPlan::seed_of(campaign_seed(options_.seed, slot.campaign), result.k);
     result.verdict = "fail";
     result.violated = {violated};
     result.summary = summary;

@@ -10,6 +10,7 @@
 #include "reports/results/results.h"
 #include "sim/process/worker_count.h"
 #include "sim/process/worker_process.h"
+#include "sim/search/run_list.h"
 
 #include <cstdint>
 #include <deque>
@@ -44,6 +45,7 @@ struct CampaignOutcome {
     std::int64_t wall_ns = 0;
     std::vector<FalseAlarm> false_alarms;
     std::string trouble;  // a problem of the machine; the campaign does not count
+    ListedRun run;        // with MeasureOptions::listed: the last one that was played
 };
 
 struct MeasureOptions {
@@ -54,6 +56,8 @@ struct MeasureOptions {
     std::uint64_t memory_mib = default_worker_mib;
     std::int64_t seed_timeout_ns = 60'000'000'000;
     std::function<bool()> stop;  // polled between waits; true: stop now
+    /// If set, a campaign plays these runs instead of seeds of one scenario; nullptr ends it.
+    std::function<const ListedRun*(std::uint64_t campaign, std::uint64_t index)> listed;
 };
 
 /// The campaign seed of campaign number `campaign`; seed_plan.h derives the seeds of its runs.

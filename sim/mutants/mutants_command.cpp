@@ -8,6 +8,7 @@
 #include "files/write_file.h"
 #include "reports/results/merge.h"
 #include "sim/harness/scenario_files.h"
+#include "sim/mutants/detection.h"
 #include "sim/mutants/scoreboard.h"
 #include "sim/mutants/selection.h"
 #include "sim/planted/mutant.h"
@@ -213,16 +214,9 @@ ExitCode tell_unready(const std::vector<Prepared>& unready, const MutantsCommand
         summary.stale += one.readiness == Readiness::stale ? 1U : 0U;
         summary.not_built += one.readiness == Readiness::not_built ? 1U : 0U;
         summary.not_applicable += one.readiness == Readiness::not_applicable ? 1U : 0U;
-        if (one.readiness == Readiness::stale) {
-            code = worse(code, ExitCode::finding);
-        } else if (one.readiness == Readiness::wrong) {
-            code = worse(code, ExitCode::scenario);
-        } else if (one.readiness == Readiness::unwritten) {
-            code = worse(code, ExitCode::environment);
-        } else if (one.readiness == Readiness::not_built) {
-            any_not_built = any_not_built || one.patch.is_catalogued();
-            code = worse(code, ExitCode::unsupported);
-        }
+        code = worse(code, exit_code_of(one.readiness));
+        any_not_built =
+            any_not_built || (one.readiness == Readiness::not_built && one.patch.is_catalogued());
     }
     if (any_not_built) {
         say(how_to_build_mutants());
@@ -414,6 +408,10 @@ ExitCode run_mutants(const MutantsCommand& command) {
     auto const board = read_board();
     if (!patches || !board) {
         return patches ? board.error() : patches.error();
+    }
+    if (!command.search.empty() || !command.run_lists.empty()) {
+        return worse(measure_detection(*patches, command),
+                     unusable > 0 ? ExitCode::scenario : ExitCode::ok);
     }
     std::string const clean = own_executable();
     std::vector<Prepared> ready;

@@ -28,6 +28,10 @@ struct MutantsCommand {
     bool update = false;  // store the figures in faults/mutants/scoreboard.json
     bool json = false;
     std::string out = "runs/mutants";
+    // With either of these, the command measures processor time instead of seeds (detection.h).
+    std::string search;                  // "random" or "guided"
+    std::vector<std::string> run_lists;  // files, one for each campaign
+    std::int64_t budget_ns = 0;          // of each search
 };
 
 ExitCode list_mutants(const MutantsCommand& command);

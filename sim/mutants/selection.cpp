@@ -74,12 +74,12 @@ Prepared& refuse(Prepared& prepared, Readiness readiness, std::string why) {
     return prepared;
 }
 
-bool find_executable(Prepared& prepared, const std::string& clean) {
+void find_executable(Prepared& prepared, const std::string& clean) {
     if (prepared.patch.is_catalogued()) {
         prepared.executable = mutant_executable(prepared.patch.name);
         if (prepared.executable.empty()) {
             refuse(prepared, Readiness::not_built, "not built");
-            return false;
+            return;
         }
     } else {
         auto const tree = find_build_tree(clean);
@@ -90,15 +90,13 @@ bool find_executable(Prepared& prepared, const std::string& clean) {
                 prepared,
                 built.error().code == ExitCode::scenario ? Readiness::wrong : Readiness::not_built,
                 built.error().text);
-            return false;
+            return;
         }
         prepared.executable = *built;
     }
     if (source_of(prepared.executable) != source_id().source) {
         refuse(prepared, Readiness::not_built, "built from other sources than this executable");
-        return false;
     }
-    return true;
 }
 
 bool write_or_refuse(Prepared& prepared, const files::path& path, const std::string& text) {
@@ -182,10 +180,31 @@ std::string missing_need(const Prepared& prepared, const MutantsCommand& command
     return "";
 }
 
-/// Finds the scenario, and refuses a mutant that is stale or whose needs cannot be provided.
-Prepared check(const PatchFile& patch, const MutantsCommand& command) {
+Prepared check_patch(const PatchFile& patch) {
     Prepared prepared;
     prepared.patch = patch;
+    std::string const stale = patch.is_catalogued() ? stale_reason(patch, ".") : "";
+    return stale.empty() ? prepared : refuse(prepared, Readiness::stale, stale);
+}
+
+void find_executables(std::vector<Prepared>& all, const std::string& clean) {
+    std::vector<std::string> to_build;
+    for (const Prepared& one : all) {
+        if (one.readiness == Readiness::ready && one.patch.is_catalogued()) {
+            to_build.push_back(one.patch.name);
+        }
+    }
+    build_mutants(std::move(to_build));
+    for (Prepared& one : all) {
+        if (one.readiness == Readiness::ready) {
+            find_executable(one, clean);
+        }
+    }
+}
+
+/// Finds the scenario, and refuses a mutant that is stale or whose needs cannot be provided.
+Prepared check(const PatchFile& patch, const MutantsCommand& command) {
+    Prepared prepared = check_patch(patch);
     prepared.library_file = scenario_of(patch);
     if (!command.scenario.empty()) {
         FoundScenarios const found = find_scenario(command.scenario, library_roots());
@@ -196,10 +215,8 @@ Prepared check(const PatchFile& patch, const MutantsCommand& command) {
         }
         prepared.library_file = found.paths.front();
     }
-    if (patch.is_catalogued()) {
-        if (std::string const stale = stale_reason(patch, "."); !stale.empty()) {
-            return refuse(prepared, Readiness::stale, stale);
-        }
+    if (prepared.readiness != Readiness::ready) {
+        return prepared;
     }
     prepared.why = missing_need(prepared, command);
     // A scenario from --scenario still runs: it may find the bug without meeting the needs.
@@ -331,20 +348,41 @@ std::vector<Prepared> prepare(const std::vector<PatchFile>& patches, const Mutan
         warn_of_matrix(command.scenario);
     }
     std::vector<Prepared> prepared;
-    std::vector<std::string> to_build;
     for (const PatchFile& patch : patches) {
         prepared.push_back(check(patch, command));
-        if (prepared.back().readiness == Readiness::ready && patch.is_catalogued()) {
-            to_build.push_back(patch.name);
-        }
     }
-    build_mutants(std::move(to_build));
+    find_executables(prepared, clean);
     for (Prepared& one : prepared) {
-        if (one.readiness == Readiness::ready && find_executable(one, clean)) {
+        if (one.readiness == Readiness::ready) {
             write_overlay(one, command);
         }
     }
     return prepared;
+}
+
+std::vector<Prepared> prepare_executables(const std::vector<PatchFile>& patches,
+                                          const std::string& clean) {
+    std::vector<Prepared> prepared;
+    std::ranges::transform(patches, std::back_inserter(prepared), check_patch);
+    find_executables(prepared, clean);
+    return prepared;
+}
+
+ExitCode exit_code_of(Readiness readiness) {
+    switch (readiness) {
+        case Readiness::ready:
+        case Readiness::not_applicable:
+            break;
+        case Readiness::stale:
+            return ExitCode::finding;
+        case Readiness::wrong:
+            return ExitCode::scenario;
+        case Readiness::unwritten:
+            return ExitCode::environment;
+        case Readiness::not_built:
+            return ExitCode::unsupported;
+    }
+    return ExitCode::ok;
 }
 
 }  // namespace brokersim

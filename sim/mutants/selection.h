@@ -39,6 +39,9 @@ std::vector<ImpossibleBug> read_impossible();
 std::string scenario_of(const PatchFile& patch);
 
 enum class Readiness : std::uint8_t { ready, stale, not_built, not_applicable, wrong, unwritten };
+/// The exit code of a command that could not measure a mutant for this reason.
+ExitCode exit_code_of(Readiness readiness);
+
 /// A mutant that is prepared for measuring.
 struct Prepared {
     PatchFile patch;
@@ -54,5 +57,8 @@ struct Prepared {
 /// bug; a mutant must be built from the same sources.
 std::vector<Prepared> prepare(const std::vector<PatchFile>& patches, const MutantsCommand& command,
                               const std::string& clean);
+/// The same without scenarios.
+std::vector<Prepared> prepare_executables(const std::vector<PatchFile>& patches,
+                                          const std::string& clean);
 
 }  // namespace brokersim

@@ -125,6 +125,22 @@ void build_mutants(std::vector<std::string> names) {
     }
 }
 
+std::string search_executable() {
+    std::string path =
+        (std::filesystem::path{own_executable()}.parent_path() / "brokersim-search").string();
+    auto const is_usable = [&path] { return source_of(path) == source_id().source; };
+    if (is_usable()) {
+        return path;
+    }
+    if (can_build_mutants()) {
+        std::filesystem::path const folder = build_folder();
+        BuildLock const lock{folder};
+        say("brokersim: building brokersim-search\n");
+        run_captured({"ninja", "-C", folder.string(), ninja_jobs(), "brokersim-search"});
+    }
+    return is_usable() ? path : "";
+}
+
 std::string mutant_for_debugger(const std::string& name) {
     build_mutants({name});
     if (can_build_mutants() && is_current(name)) {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace brokersim {
@@ -26,5 +27,11 @@ std::string mutant_for_debugger(const std::string& name);
 
 /// The option that lets ninja run as many compilers as fit. Its own default ignores memory limits.
 std::string ninja_jobs();
+
+/// The path of brokersim-search, whose broker reports its coverage. Builds it if necessary. Empty
+/// if there is none of the same sources as this program.
+std::string search_executable();
+inline constexpr std::string_view search_is_missing =
+    "brokersim-search is not beside this program, or was built from other sources";
 
 }  // namespace brokersim

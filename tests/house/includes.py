@@ -56,11 +56,14 @@ ROOMS = {
     "process": {"engine"},
     "planted": {"process"},
     "harness": {"engine", "oracle", "run", "process", "planted"},
-    "locate": {"engine", "oracle", "run"} | HARNESS,
-    "campaign": {"run"} | HARNESS,
-    "mutants": {"run"} | HARNESS,
+    "coverage": {"process"},
+    "locate": {"engine", "oracle", "run", "coverage"} | HARNESS,
+    "search": {"engine", "oracle", "run", "coverage"} | HARNESS,
+    "campaign": {"run", "coverage", "search"} | HARNESS,
+    "mutants": {"run", "coverage", "search"} | HARNESS,
     "live": {"engine", "devices", "clients", "oracle", "faults", "world", "run"} | HARNESS,
-    "command": {"engine", "run", "enumerate", "locate", "campaign", "mutants", "live"} | HARNESS,
+    "command": {"engine", "run", "enumerate", "coverage", "locate", "campaign", "mutants",
+                "live"} | HARNESS,
 }
 
 

@@ -14,7 +14,8 @@ RELEASED = re.compile(r"/tests/released/[0-9a-f]{7}/")
 # What runs inside a run is deterministic. These files act around runs, not in them.
 DETERMINISTIC = ("broker_core/", "sim/", "faults/", "scenarios/")
 AROUND_RUNS = re.compile(
-    r"broker_core/posix/|sim/(process|planted|harness|locate|campaign|mutants|live|command)/|"
+    r"broker_core/posix/|"
+    r"sim/(process|planted|harness|coverage|locate|search|campaign|mutants|live|command)/|"
     r"scenarios/src/\w+/(extends|library|parser)\.(h|cpp)$")  # load and store files
 BANNED_HEADERS = {
     "thread", "mutex", "shared_mutex", "condition_variable", "atomic", "future", "random",

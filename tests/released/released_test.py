@@ -296,6 +296,11 @@ class TestFormats(Released):
         """Each version that this build writes has a sample."""
         self.call("campaign", "scenarios/fails", "--seeds", 1, "-j", 1, "--no-canaries", "--out",
                   self.out / "now", "--progress", "none", codes=(1,))
+        guided = self.call("campaign", ROOT / "scenarios/library/swarm/quick-swarm.json",
+                           "--budget", "1s", "-j", 1, "--no-canaries", "--seed", 1, "--corpus",
+                           HERE / "corpus-1/corpus.jsonl", "--out", self.out / "now/guided",
+                           codes=(0, 6))
+        assert "skipping" not in guided.stderr
         samples = set()
         for release in HERE.iterdir():
             if release.is_dir() and release.name != "__pycache__":

@@ -40,15 +40,17 @@ target_compile_definitions(test_sim PRIVATE
 brokersim_test(test_workers SIM_HEADERS
     SOURCES process/pool_test.cpp process/process_clock_test.cpp process/subprocess_test.cpp
             process/watchdog_test.cpp process/worker_count_test.cpp campaign/chunk_order_test.cpp
+            campaign/search_results_test.cpp coverage/changed_lines_test.cpp
+            search/searcher_test.cpp
             ${PROJECT_SOURCE_DIR}/sim/command/planted.cpp
     LINK brokersim::command)
 
-# The calls that the compiler adds for `locate`, in a program of its own.
+# The calls that the compiler adds for coverage, in a program of its own.
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
     brokersim_test(test_coverage
-        SOURCES locate/coverage_test.cpp ${PROJECT_SOURCE_DIR}/sim/locate/coverage.cpp)
-    target_compile_definitions(test_coverage PRIVATE BROKERSIM_LOCATE)
-    set_source_files_properties(locate/coverage_test.cpp PROPERTIES
+        SOURCES coverage/coverage_test.cpp ${PROJECT_SOURCE_DIR}/sim/coverage/coverage.cpp)
+    target_compile_definitions(test_coverage PRIVATE BROKERSIM_COVERAGE)
+    set_source_files_properties(coverage/coverage_test.cpp PROPERTIES
         COMPILE_OPTIONS -fsanitize-coverage=trace-pc SKIP_UNITY_BUILD_INCLUSION ON)
 endif()
 

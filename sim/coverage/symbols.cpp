@@ -1,8 +1,7 @@
 // Reads what addr2line prints: for each address a line with it, then two lines for each frame, the
 // innermost inlined function first.
-#include "sim/locate/symbols.h"
+#include "sim/coverage/symbols.h"
 
-#include "sim/planted/mutant.h"
 #include "sim/process/run_program.h"
 
 #include <fmt/format.h>
@@ -34,7 +33,11 @@ std::string short_name(std::string name) {
     name.resize(std::min(name.find('('), name.size()));
     // Names of templates begin with the type that they return.
     std::size_t const template_arguments = name.find('<');
-    return name.substr(name.rfind(' ', template_arguments) + 1);
+    std::size_t const begin = name.rfind(' ', template_arguments) + 1;
+    // Arguments with a parenthesis, such as a lambda, were cut short above.
+    bool const is_cut = std::ranges::count(name, '<') > std::ranges::count(name, '>') &&
+                        !name.ends_with("operator<");
+    return name.substr(begin, is_cut ? template_arguments - begin : std::string::npos);
 }
 
 /// Parses one frame of addr2line's output; nullopt if it is not in a .cpp file of the broker.
@@ -81,6 +84,28 @@ private:
     std::map<std::string, std::map<std::string, std::pair<std::uint32_t, std::uint32_t>>> lines_;
 };
 
+tl::expected<std::string, std::string> ask_addr2line(const char* options,
+                                                     const std::string& executable,
+                                                     const std::vector<std::uint64_t>& addresses) {
+    // The most addresses per call of addr2line, so that they fit on a command line.
+    constexpr std::size_t at_once = 32'768;
+    std::string printed;
+    for (std::size_t first = 0; first < addresses.size(); first += at_once) {
+        std::vector<std::string> command = {"addr2line", options, "-e", executable};
+        std::size_t const last = std::min(first + at_once, addresses.size());
+        for (std::size_t i = first; i < last; ++i) {
+            command.push_back(fmt::format("{:#x}", addresses[i]));
+        }
+        Captured const result = run_captured(command, Streams::output_only);
+        if (result.code != 0) {
+            return tl::unexpected{
+                std::string{"addr2line, of the package binutils, cannot read this program"}};
+        }
+        printed += result.output;
+    }
+    return printed;
+}
+
 }  // namespace
 
 std::vector<CodePlace> parse_places(const std::string& printed) {
@@ -115,23 +140,23 @@ std::vector<CodePlace> parse_places(const std::string& printed) {
 
 tl::expected<std::vector<CodePlace>, std::string> places_of(
     const std::string& executable, const std::vector<std::uint64_t>& addresses) {
-    // The most addresses per call of addr2line, so that they fit on a command line.
-    constexpr std::size_t at_once = 4096;
-    std::string printed;
-    for (std::size_t first = 0; first < addresses.size(); first += at_once) {
-        std::vector<std::string> command = {"addr2line", "-a", "-f", "-C", "-i", "-e", executable};
-        std::size_t const last = std::min(first + at_once, addresses.size());
-        for (std::size_t i = first; i < last; ++i) {
-            command.push_back(fmt::format("{:#x}", addresses[i]));
+    return ask_addr2line("-afCi", executable, addresses).map(parse_places);
+}
+
+tl::expected<std::vector<std::vector<CodePlace>>, std::string> lines_of(
+    const std::string& executable, const std::vector<std::uint64_t>& addresses) {
+    return ask_addr2line("-ai", executable, addresses).map([](const std::string& printed) {
+        std::vector<std::vector<CodePlace>> all;
+        std::istringstream lines{printed};
+        for (std::string line; std::getline(lines, line);) {
+            if (line.starts_with("0x")) {
+                all.emplace_back();
+            } else if (std::optional<CodePlace> frame = frame_of("", line); frame && !all.empty()) {
+                all.back().push_back(std::move(*frame));
+            }
         }
-        Captured const result = run_captured(command);
-        if (result.code != 0) {
-            return tl::unexpected{
-                std::string{"addr2line, of the package binutils, cannot read this program"}};
-        }
-        printed += result.output;
-    }
-    return parse_places(printed);
+        return all;
+    });
 }
 
 }  // namespace brokersim

@@ -1,0 +1,33 @@
+// The lines of the broker that a diff changes.
+#pragma once
+
+#include "sim/coverage/code_map.h"
+
+#include <tl/expected.hpp>
+
+#include <cstdint>
+#include <map>
+#include <set>
+#include <string>
+#include <string_view>
+
+namespace brokersim {
+
+/// By file, as "broker_core/wal/wal.cpp".
+using ChangedLines = std::map<std::string, std::set<std::uint32_t>>;
+
+enum class DiffSide : std::uint8_t { before, after };
+
+/// The lines that only this side of a unified diff has. Where the side only lacks lines, the line
+/// before the gap stands for them, since a run that reaches it meets the change.
+ChangedLines changed_in(std::string_view diff, DiffSide side);
+
+/// The lines in which the sources below `root` differ from the commit. The error is git's message.
+tl::expected<ChangedLines, std::string> changed_since(const std::string& commit,
+                                                      const std::string& root);
+
+/// The lines of the map that a run must reach to meet the changes. A changed line without code of
+/// its own, such as the second line of a statement, counts for the last line before it that has.
+std::set<const CodeLine*> code_of_changes(const ChangedLines& changed, const CodeMap& map);
+
+}  // namespace brokersim

@@ -1,0 +1,40 @@
+// A corpus file: the runs that a guided search has kept, those with the rarest features first.
+//
+//   {"format":"brokersim-corpus/1"}
+//   {"scenario":"quick-swarm","seed":"0x2a","variation":"future:2500000:0:9f3c"}
+//
+// It holds no features, because those belong to one build. A later search plays the runs again.
+#pragma once
+
+#include "scenarios/src/format/variation.h"
+
+#include <tl/expected.hpp>
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+namespace brokersim {
+
+struct CorpusEntry {
+    std::string scenario;  // its name
+    std::uint64_t seed = 0;
+    Variation variation;
+
+    friend auto operator<=>(const CorpusEntry&, const CorpusEntry&) = default;
+};
+using Corpus = std::vector<CorpusEntry>;
+
+[[nodiscard]] std::string write_corpus(const Corpus& corpus);
+
+struct ReadCorpus {
+    Corpus entries;
+    std::size_t damaged = 0;  // lines that were skipped
+};
+/// The error says why the whole file is of no use.
+[[nodiscard]] tl::expected<ReadCorpus, std::string> read_corpus(const std::string& path);
+
+/// Takes one entry of each corpus in turn, so that the rarest stay first, and each only once.
+[[nodiscard]] Corpus join_corpora(const std::vector<Corpus>& corpora);
+
+}  // namespace brokersim
