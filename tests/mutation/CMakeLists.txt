@@ -31,10 +31,8 @@ endfunction()
 
 # The objects define every symbol of these libraries, so the linker never takes the originals.
 set(paths "")
-foreach(library broker_groups broker_node broker_partition broker_raft broker_server broker_wal)
-    get_target_property(folder ${library} SOURCE_DIR)
-    get_target_property(sources ${library} SOURCES)
-    list(TRANSFORM sources PREPEND ${folder}/)
+foreach(library IN LISTS BROKERSIM_BROKER_LOGIC)
+    brokersim_sources_of(${library} sources)
     list(APPEND paths ${sources})
 endforeach()
 brokersim_with_switches(mutated_broker ${paths})

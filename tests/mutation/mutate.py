@@ -7,6 +7,7 @@ import dataclasses
 import json
 import os
 import pathlib
+import random
 import subprocess
 import sys
 
@@ -27,15 +28,17 @@ class Mutation:
     cause: str | None = None
     scenario: str | None = None  # with `seed`: the first run that had the outcome
     seed: str | None = None
+    seconds: float | None = None  # with --runs: the processor time of the search up to that run
 
     def is_named(self, word):
         return word in (str(self.id), self.function) or f"/{word.strip('/')}/" in f"/{self.file}/"
 
-    def count(self, outcome, scenario, seed, cause):
+    def count(self, outcome, scenario, seed, cause, cpu_ns):
         self.trials += 1
         if OUTCOMES.index(outcome) > OUTCOMES.index(self.outcome):
             self.outcome, self.scenario, self.seed = outcome, scenario, seed
             self.cause = None if cause == "pass" else cause
+            self.seconds = int(cpu_ns) / 1e9 or None
 
     def __str__(self):
         run = f" ({self.trials} trials; {self.scenario} --seed {self.seed})" if self.trials else ""
@@ -57,6 +60,12 @@ def scenario_file(name):
     raise ValueError(name)
 
 
+def run_list(name):
+    if not pathlib.Path(name).is_file():
+        raise ValueError(name)
+    return pathlib.Path(name)
+
+
 def command_line():
     parser = argparse.ArgumentParser(prog="./dev mutate", description=__doc__)
     parser.add_argument("build", type=pathlib.Path, help=argparse.SUPPRESS)
@@ -68,19 +77,29 @@ def command_line():
     parser.add_argument("--seed", type=positive, default=1, help="selects the seeds (default: 1)")
     parser.add_argument("--seeds", type=positive, default=2000,
                         help="runs of the sound broker (default: 2000)")
-    parser.add_argument("--trials", type=positive, default=50,
-                        help="runs with each mutation, at most (default: 50)")
+    parser.add_argument("--runs", type=run_list, metavar="FILE",
+                        help="play the runs that `brokersim search` has listed, instead of seeds")
+    parser.add_argument("--trials", type=positive,
+                        help="runs with each mutation, at most (default: 50; with --runs, all)")
+    parser.add_argument("--sample", type=positive, metavar="COUNT",
+                        help="try only so many of the mutations, drawn by --seed")
     parser.add_argument("--jobs", type=positive, default=len(os.sched_getaffinity(0)))
     parser.add_argument("--json", action="store_true", help="a line for every mutation")
     return parser
 
 
+def arguments_of_search(options):
+    if options.runs:
+        runs = len(options.runs.read_bytes().splitlines())
+        return [options.runs, -(-runs // options.trials) if options.trials else 1]
+    scenarios = options.scenario or sorted((ROOT / "scenarios/library/swarm").glob("*.json"))
+    return [options.seed, options.seeds, -(-options.seeds // (options.trials or 50)), *scenarios]
+
+
 def search(options, mutations, unusable):
     """Counts the trials in `mutations`, and adds sound runs that do not pass to `unusable`. Each
     job plays all seeds, for its share of the mutations."""
-    scenarios = options.scenario or sorted((ROOT / "scenarios/library/swarm").glob("*.json"))
-    command = [options.build / "mutation_search", options.seed, options.seeds,
-               -(-options.seeds // options.trials), *scenarios]
+    command = [options.build / "mutation_search", *arguments_of_search(options)]
     read_end, write_end = os.pipe()
     with contextlib.ExitStack() as stack:
         jobs = []
@@ -95,7 +114,7 @@ def search(options, mutations, unusable):
         for line in stack.enter_context(open(read_end)):
             number, *trial = line.split()
             if trial[0] == "sound":
-                unusable.add(tuple(trial[1:]))
+                unusable.add(tuple(trial[1:4]))
             else:
                 mutations[int(number)].count(*trial)
         return all(job.wait() == 0 for job in jobs)
@@ -110,6 +129,9 @@ def main():
             parser.error(f"no mutation is in {name}")
     chosen = {mutation.id: mutation for mutation in known
               if not options.names or any(map(mutation.is_named, options.names))}
+    if options.sample:
+        drawn = random.Random(options.seed).sample(list(chosen), min(options.sample, len(chosen)))
+        chosen = {number: chosen[number] for number in sorted(drawn)}
     print(f"trying {len(chosen)} mutations; Ctrl-C shows the results so far", file=sys.stderr)
     unusable = set()
     try:

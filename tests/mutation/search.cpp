@@ -2,17 +2,23 @@
 // The child finishes the run with that mutation, so no time goes into runs that do not reach it.
 //
 // usage: mutation_search FIRST_SEED SEEDS SEEDS_PER_TRIAL SCENARIO... < IDS
-// Prints a line for each trial: ID killed|changed|same SCENARIO SEED CAUSE
-// Of a sound run that does not pass, only: 0 sound SCENARIO SEED VERDICT
+//        mutation_search RUN_LIST SEEDS_PER_TRIAL < IDS
+// Prints a line for each trial: ID killed|changed|same SCENARIO SEED CAUSE CPU_NS
+// Of a sound run that does not pass, only: 0 sound SCENARIO SEED VERDICT CPU_NS
+// CPU_NS is that of the run in its list (sim/search/run_list.h), else 0.
 #include "broker_core/base/hash.h"
+#include "files/varied_path.h"
 #include "scenarios/src/load/parser.h"
+#include "scenarios/src/load/scenario_cache.h"
 #include "sim/run/run.h"
+#include "sim/search/run_list.h"
 #include "tests/mutation/mutations.h"
 
 #include <fmt/format.h>
 
 #include <csignal>
 #include <ctime>
+#include <fstream>
 #include <iostream>
 #include <map>
 #include <sys/mman.h>
@@ -55,7 +61,10 @@ public:
 
     /// An exception in a child must end it as a crash.
     // NOLINTNEXTLINE(bugprone-exception-escape)
-    void play(const brokersim::Scenario& scenario, std::uint64_t seed) noexcept {
+    void play(const brokersim::Scenario& scenario, std::uint64_t seed,
+              std::int64_t cpu_ns = 0) noexcept {
+        name_ = brokersim::varied_path(scenario.name, write_variation(scenario.run.variation));
+        cpu_ns_ = cpu_ns;
         watch_due_mutations();
         std::clock_t const began = std::clock();
         brokersim::RunResult const result = run_once(scenario, seed, {.diagnose = false});
@@ -146,28 +155,40 @@ private:
         }
     }
 
-    static void print(Id id, std::string_view outcome, const brokersim::RunResult& run,
-                      std::string_view cause) {
-        std::cout << fmt::format("{} {} {} {:#x} {}\n", id, outcome, run.scenario, run.seed, cause)
+    void print(Id id, std::string_view outcome, const brokersim::RunResult& run,
+               std::string_view cause) const {
+        std::cout << fmt::format("{} {} {} {:#x} {} {}\n", id, outcome, name_, run.seed, cause,
+                                 cpu_ns_)
                   << std::flush;
     }
 
     std::uint64_t seeds_per_trial_;
     std::uint64_t seeds_ = 0;
     std::map<Id, std::uint64_t> trials_of_survivor_;
-    std::vector<Trial> trials_;  // of the current seed
-    Trial* shared_ = nullptr;    // the child writes it
+    // Of the current run.
+    std::string name_;
+    std::int64_t cpu_ns_ = 0;
+    std::vector<Trial> trials_;
+    Trial* shared_ = nullptr;  // the child writes it
     bool is_child_ = false;
 };
 
-}  // namespace
-}  // namespace mutation
+void play_list(Search& search, const std::string& path) {
+    std::ifstream file{path};
+    brokersim::ScenarioCache scenarios;
+    for (std::string line; search.has_survivors() && std::getline(file, line);) {
+        std::optional<brokersim::ListedRun> const run = brokersim::read_listed_run(line);
+        auto const scenario = scenarios.get(run ? run->path : "");
+        if (!run || !scenario) {
+            throw std::invalid_argument(path + " lists a run that cannot be played: " + line);
+        }
+        search.play(**scenario, run->seed, run->cpu_ns);
+    }
+}
 
-int main(int count, char** words) try {
-    std::vector<std::string> const arguments(words + 1, words + count);
+void play_seeds(Search& search, const std::vector<std::string>& arguments) {
     std::uint64_t const first = broker::mix64(std::stoull(arguments.at(0)));
     std::uint64_t const seeds = std::stoull(arguments.at(1));
-    static mutation::Search search{std::cin, std::max(1ULL, std::stoull(arguments.at(2)))};
     std::vector<brokersim::Scenario> scenarios;
     for (std::size_t at = 3; scenarios.empty() || at < arguments.size(); ++at) {
         brokersim::ParseOutcome parsed = brokersim::parse_scenario(arguments.at(at));
@@ -181,9 +202,24 @@ int main(int count, char** words) try {
                     .scenario.value());
         }
     }
-    mutation::on_watched = [](mutation::Id id) { search.fork_trial(id); };
     for (std::uint64_t k = 0; k < seeds && search.has_survivors(); ++k) {
         search.play(scenarios[k % scenarios.size()], broker::mix64(first + k));
+    }
+}
+
+}  // namespace
+}  // namespace mutation
+
+int main(int count, char** words) try {
+    std::vector<std::string> const arguments(words + 1, words + count);
+    bool const has_list = arguments.size() == 2;
+    static mutation::Search search{std::cin,
+                                   std::max(1ULL, std::stoull(arguments.at(has_list ? 1 : 2)))};
+    mutation::on_watched = [](mutation::Id id) { search.fork_trial(id); };
+    if (has_list) {
+        mutation::play_list(search, arguments[0]);
+    } else {
+        mutation::play_seeds(search, arguments);
     }
     return 0;
 } catch (const std::exception& error) {
