@@ -60,7 +60,8 @@ tl::expected<CodeMap, std::string> map_own_code() {
     }
     std::map<FileAndLine, std::string> beginnings;
     for (const CodePlace& place : *places) {
-        if (!place.function.empty()) {
+        // Static initialisers have run before any run begins.
+        if (!place.function.empty() && !place.function.starts_with("_GLOBAL__")) {
             beginnings.try_emplace({place.file, place.line}, place.function);
         }
     }

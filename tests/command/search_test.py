@@ -100,6 +100,7 @@ def test_the_report_names_the_code_that_no_run_reached(tmp_path):
     assert f"runs reached {search['lines_reached']} of {search['lines']} lines" in done.stderr
     missed = {each["function"] for each in search["unreached"] if not each["entered"]}
     assert "groups::Group::join" in missed and "raft::Raft::step" not in missed
+    assert not any(name.startswith("_GLOBAL__") for name in missed)
     for page in ("summary.md", "report.html"):
         assert "groups::Group::join: never entered" in (tmp_path / "out" / page).read_text()
 
