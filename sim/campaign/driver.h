@@ -93,7 +93,7 @@ private:
     };
     struct Slot {
         WorkerProcess plain;
-        /// Of brokersim-search. It stays while the other one runs, since it starts slowly.
+        /// Runs brokersim-search, which starts slowly, so the slot keeps it while `plain` works.
         WorkerProcess covered;
         WorkerProcess* process = &plain;  // the one that was asked last
         std::optional<Job> job;

@@ -102,7 +102,7 @@ private:
     std::vector<BlockTally> blocks_;
     std::unordered_map<std::uint64_t, Tally> states_;
     std::uint32_t runs_ = 0;
-    // Of the present run.
+    // State of the current run.
     Feedback feedback_;
     ClusterState cluster_;
     std::size_t noted_levels_ = 0;

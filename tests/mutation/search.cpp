@@ -4,7 +4,7 @@
 // usage: mutation_search FIRST_SEED SEEDS SEEDS_PER_TRIAL SCENARIO... < IDS
 //        mutation_search RUN_LIST SEEDS_PER_TRIAL < IDS
 // Prints a line for each trial: ID killed|changed|same SCENARIO SEED CAUSE CPU_NS
-// Of a sound run that does not pass, only: 0 sound SCENARIO SEED VERDICT CPU_NS
+// A sound run that does not pass prints only: 0 sound SCENARIO SEED VERDICT CPU_NS
 // CPU_NS is that of the run in its list (sim/search/run_list.h), else 0.
 #include "broker_core/base/hash.h"
 #include "files/varied_path.h"
@@ -165,7 +165,7 @@ private:
     std::uint64_t seeds_per_trial_;
     std::uint64_t seeds_ = 0;
     std::map<Id, std::uint64_t> trials_of_survivor_;
-    // Of the current run.
+    // State of the current run.
     std::string name_;
     std::int64_t cpu_ns_ = 0;
     std::vector<Trial> trials_;
