@@ -2,13 +2,16 @@
 //
 // A real link is a TCP connection, so they arrive before all else. Simulated datagrams are lost and
 // reordered one by one. So the receiver gets the introduction together with the first datagram that
-// reaches it from that process, which may have ended by then.
+// reaches it from that process, which may have ended by then. Two processes that never ran at the
+// same time had no connection, so such a late datagram comes without an introduction.
 #pragma once
 
-#include "broker_core/server/server.h"
+#include "broker_core/base/bytes.h"
+#include "broker_core/base/ids.h"
 
 #include <cstdint>
 #include <map>
+#include <utility>
 #include <vector>
 
 namespace brokersim {
@@ -21,20 +24,20 @@ constexpr broker::ConnectionId link_of(broker::BrokerId from, std::uint32_t inca
 /// The introductions of a host's ended processes.
 class PastIntroductions {
 public:
-    void keep(std::uint32_t incarnation, const broker::server::Server& server,
-              std::uint32_t brokers) {
-        for (broker::BrokerId peer{1}; peer.value() <= brokers; ++peer) {
-            kept_[{incarnation, peer}] = server.introduction(peer);
-        }
+    /// receiver: link_of() the peer's process that runs while this one ends.
+    void keep(std::uint32_t incarnation, broker::ConnectionId receiver,
+              std::vector<broker::Bytes> introduction) {
+        kept_[{incarnation, receiver}] = std::move(introduction);
     }
 
-    [[nodiscard]] const std::vector<broker::Bytes>& of(std::uint32_t incarnation,
-                                                       broker::BrokerId peer) const {
-        return kept_.at({incarnation, peer});
+    [[nodiscard]] std::vector<broker::Bytes> of(std::uint32_t incarnation,
+                                                broker::ConnectionId receiver) const {
+        auto const found = kept_.find({incarnation, receiver});
+        return found == kept_.end() ? std::vector<broker::Bytes>{} : found->second;
     }
 
 private:
-    std::map<std::pair<std::uint32_t, broker::BrokerId>, std::vector<broker::Bytes>> kept_;
+    std::map<std::pair<std::uint32_t, broker::ConnectionId>, std::vector<broker::Bytes>> kept_;
 };
 
 }  // namespace brokersim

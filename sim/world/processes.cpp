@@ -214,7 +214,12 @@ bool Processes::stop(std::uint32_t index) {
 void Processes::release(Host& host) {
     host.ended.lives.push_back(NodeLife{host.number, host.incarnation, host.node()->probes()});
     host.ended.counters.add_counters(host.node()->metrics());
-    host.ended.introductions.keep(host.incarnation, *host.process.server, setting_.config.brokers);
+    for (const Host& peer : cluster_.hosts()) {
+        if (broker::BrokerId const id{peer.number}; peer.up()) {
+            host.ended.introductions.keep(host.incarnation, link_of(id, peer.incarnation),
+                                          host.process.server->introduction(id));
+        }
+    }
     host.process = Process{};
     cluster_.past_roles().on_down(host);
 }
