@@ -13,10 +13,8 @@ using broker::PartitionId;
 
 namespace {
 
-/// Whether the broker ignores input for this replica, because it is exiting or deleting the
-/// partition. state: to ask about a step's datagram, the node's state before the step; to ask about
-/// the timers that fire in the step, its state afterwards.
-bool ignores(broker::NodeState state, const broker::Replica& replica) {
+/// Whether a leader has no more duties, because its broker is exiting or deleting the partition.
+bool is_off_duty(broker::NodeState state, const broker::Replica& replica) {
     return state == broker::NodeState::syncing || replica.deleted();
 }
 
@@ -184,10 +182,11 @@ void RunChecks::check_beliefs(std::uint32_t node, const broker::Node& state, con
         if (replica != nullptr) {
             beliefs_.on_step(node, *replica);
         }
-        if (replica != nullptr && !ignores(step.began_in, *replica)) {
+        if (replica != nullptr && step.began_in != broker::NodeState::syncing) {
+            // A stopping broker postpones a deletion, and its leader still acts on replies.
             if (replica->leads()) {
                 leaders_.on_delivered(node, *replica, datagram->bytes, clock_.monotonic);
-            } else if (replica->serving()) {
+            } else if (replica->serving() && !replica->deleted()) {
                 leaders_.on_delivered_to_follower(node, *replica, datagram->bytes,
                                                   clock_.monotonic);
             }
@@ -207,7 +206,7 @@ void RunChecks::check_stepped(std::uint32_t node, const broker::Node& state, Par
                               const broker::Event& event) {
     const broker::Replica* const replica = state.replica(partition);
     if (replica != nullptr && replica->leads()) {
-        if (!ignores(state.state(), *replica)) {
+        if (!is_off_duty(state.state(), *replica)) {
             // Check the leader after every step, since its timers may fire in a step of any kind.
             leaders_.on_leader_step(node, *replica);
             if (std::holds_alternative<broker::DeadlineReached>(event)) {
