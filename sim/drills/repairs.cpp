@@ -1,5 +1,6 @@
 // R29: --accept-loss and --force-leader, used as the manual says, and against it.
 #include "broker_core/wal/frame.h"
+#include "broker_core/wal/segment_index.h"
 #include "sim/drills/directory_edits.h"
 #include "sim/drills/log_end.h"
 #include "sim/drills/operator.h"
@@ -38,6 +39,13 @@ std::optional<Found> look_at(Operator& op, const DiskImage& files, PartitionId p
                  raft.ballot().can_vote() && !raft.election().is_fenced(),
                  std::ranges::any_of(raft.configuration().members(), is_peer),
                  !raft.configuration().is_quorum(std::not_fn(is_peer))};
+}
+
+/// The end of the log that the segments hold. With its read mark, a start would take the entries of
+/// a damaged segment from its index.
+LogEnd end_of_segments(Operator& op, DiskImage files, PartitionId partition) {
+    remove_file(files, broker::wal::read_mark_name(partition));
+    return look_at(op, files, partition).value_or(Found{}).end;
 }
 
 bool waits_to_lead(Operator& op, PartitionId partition, Duration limit) {
@@ -85,7 +93,7 @@ public:
         op_.tell("{}", how);
         files_ = std::move(files);
         damaged_.push_back(name);
-        kept_ = found ? found->end : LogEnd{};
+        kept_ = end_of_segments(op_, files_, partition_);
         if (found && op_.coin()) {
             start_without_flag();
         }
