@@ -63,9 +63,9 @@ void list_random(const ListCommand& command, const reports::Manifest& manifest) 
 }
 
 void list_guided(const ListCommand& command, const reports::Manifest& manifest) {
-    Searcher searcher{command.seed, search_weights(manifest), command.policy};
+    Searcher searcher{command.seed, search_weights(manifest)};
     searcher.carry(inputs_of(gather_corpus(command.corpus), manifest));
-    FeedbackRecorder recorder{command.policy.state_share > 0};
+    FeedbackRecorder recorder;
     for (RunLister lister{manifest}; lister.spent_ns() < command.budget_ns;) {
         Searcher::Trial const trial = searcher.next();
         recorder.begin_run();

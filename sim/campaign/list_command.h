@@ -3,7 +3,6 @@
 #pragma once
 
 #include "sim/process/exit_code.h"
-#include "sim/search/searcher.h"
 
 #include <cstdint>
 #include <string>
@@ -18,7 +17,6 @@ struct ListCommand {
     std::uint64_t seed = 0;
     // These two are for a guided search.
     std::vector<std::string> corpus;
-    SearchPolicy policy;
 };
 
 ExitCode list_command(const ListCommand& command);

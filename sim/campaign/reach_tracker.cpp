@@ -28,9 +28,6 @@ ReachTracker::ReachTracker(const CodeMap& map, const ChangedLines& changed) {
 
 void ReachTracker::add(const Feedback& feedback) {
     for (const Sighting& sighting : feedback.sightings) {
-        if (sighting.feature.family() != Feature::Family::branch) {
-            continue;
-        }
         if (auto const block = awaited_.extract(sighting.feature.address())) {
             for (const reports::FileAndLine& line : block.mapped()) {
                 if (reached_.insert(line).second) {

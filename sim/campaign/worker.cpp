@@ -226,7 +226,7 @@ private:
 
     RunLimit limit_;
     ScenarioCache scenarios_;
-    FeedbackRecorder recorder_{SearchPolicy{}.state_share > 0};
+    FeedbackRecorder recorder_;
 };
 
 }  // namespace

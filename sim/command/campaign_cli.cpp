@@ -161,8 +161,6 @@ struct CampaignWords {
         list_app.add_option("scenario", list.scenarios);
         list_app.add_option("--search", search)->required();
         list_app.add_option("--corpus", list.corpus)->allow_extra_args(false);
-        list_app.add_option("--varied", list.policy.varied_share)->check(CLI::Range(0.0, 1.0));
-        list_app.add_option("--states", list.policy.state_share)->check(CLI::Range(0.0, 1.0));
         list_app.add_option("--budget", budget)->required();
         list_app.add_option("--seed", seed)->required();
     }

@@ -52,8 +52,7 @@ tl::expected<bool, std::string> reaches_patch(std::span<ListedRuns> lists, const
         return tl::unexpected(std::string{"the search has no coverage of its lines"});
     }
     auto const is_changed = [&](const Sighting& each) {
-        return each.feature.family() == Feature::Family::branch &&
-               blocks.contains(each.feature.address());
+        return blocks.contains(each.feature.address());
     };
     WorkerProcess worker;
     for (ListedRuns& list : lists) {

@@ -1,7 +1,7 @@
 // A corpus file: the runs that a guided search has kept, those with the rarest features first.
 //
 //   {"format":"brokersim-corpus/1"}
-//   {"scenario":"quick-swarm","seed":"0x2a","variation":"future:2500000:0:9f3c"}
+//   {"scenario":"quick-swarm","seed":"0x2a","variation":"future:2500000:9f3c"}
 //
 // It holds no features, because those belong to one build. A later search plays the runs again.
 #pragma once

@@ -6,18 +6,14 @@
 namespace brokersim {
 namespace {
 
-bool is_branch(Feature feature) {
-    return feature.family() == Feature::Family::branch;
-}
-
 /// That a block ran more often says less than that it ran at all.
 double importance(Feature feature) {
-    return is_branch(feature) && feature.level() > 0 ? 0.25 : 1;
+    return feature.level() > 0 ? 0.25 : 1;
 }
 
 }  // namespace
 
-double FeatureTable::add_run(const Feedback& feedback, const SearchInput* input) {
+void FeatureTable::add_run(const Feedback& feedback, const SearchInput* input) {
     std::shared_ptr<Owner> candidate;
     if (input != nullptr) {
         // Long variations count as dear, because they leave few steps.
@@ -25,7 +21,6 @@ double FeatureTable::add_run(const Feedback& feedback, const SearchInput* input)
         candidate = std::make_shared<Owner>(
             Owner{*input, static_cast<double>(feedback.cpu_ns + 1) * (1 + steps / 4)});
     }
-    double sum = 0;
     for (const Sighting& sighting : feedback.sightings) {
         auto const [at, is_new] = row_of_.try_emplace(sighting.feature.number(), rows_.size());
         if (is_new) {
@@ -33,29 +28,19 @@ double FeatureTable::add_run(const Feedback& feedback, const SearchInput* input)
         }
         Row& row = rows_[at->second];
         row.runs += sighting.runs;
-        if (is_branch(row.feature)) {
-            sum += importance(row.feature) * sighting.runs / (row.runs * row.runs);
-        }
         if (candidate && (!row.owner || candidate->burden() < row.owner->burden())) {
             row.owner = candidate;
-            row.moment = sighting.moment;
+            row.moment = sighting.at;
         }
     }
-    return std::sqrt(sum);  // new blocks come in clusters
-}
-
-bool FeatureTable::is_in(Pool pool, Feature feature) const {
-    if (!is_branch(feature)) {
-        return pool == Pool::states;
-    }
-    return pool == Pool::branches || (pool == Pool::aims && aims_.contains(feature.address()));
 }
 
 FeatureTable::Ranking FeatureTable::rank(Pool pool) const {
     Ranking ranking{.choice = {}, .picks_left = 32};
     for (const Row& row : rows_) {
         double const count = row.runs + row.picks;
-        ranking.choice.add(row.owner && is_in(pool, row.feature)
+        bool const is_in_pool = pool == Pool::all || aims_.contains(row.feature.address());
+        ranking.choice.add(row.owner && is_in_pool
                                ? importance(row.feature) / (count * count * row.owner->burden())
                                : 0);
     }

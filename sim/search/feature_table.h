@@ -19,17 +19,16 @@ namespace brokersim {
 class FeatureTable {
 public:
     /// The features among which pick() draws.
-    enum class Pool : std::uint8_t { branches, states, aims };
+    enum class Pool : std::uint8_t { all, aims };
     struct Pick {
         SearchInput input;
-        Moment moment;  // of the feature in that run
+        Time moment;  // of the feature in that run
     };
 
     /// Sets the addresses of the blocks in Pool::aims.
     void aim_at(std::set<std::uint64_t> blocks) { aims_ = std::move(blocks); }
-    /// Counts a run. If an input is given, it may become an owner. Returns the run's rarity, which
-    /// is about 1 for one new branch, and near 0 if it had only common ones.
-    double add_run(const Feedback& feedback, const SearchInput* input);
+    /// Counts a run. If an input is given, it may become an owner.
+    void add_run(const Feedback& feedback, const SearchInput* input);
     /// Draws a feature, most likely a rare one. nullopt: no feature of the pool has an owner.
     [[nodiscard]] std::optional<Pick> pick(Pool pool, broker::Random& random);
     /// Those with the rarest features come first.
@@ -48,7 +47,7 @@ private:
         double runs = 0;
         std::uint32_t picks = 0;
         std::shared_ptr<Owner> owner = {};
-        Moment moment = {};
+        Time moment = {};
     };
     /// Ranking visits all rows, so one ranking serves several picks.
     struct Ranking {
@@ -56,13 +55,12 @@ private:
         std::uint32_t picks_left = 0;
     };
 
-    [[nodiscard]] bool is_in(Pool pool, Feature feature) const;
     [[nodiscard]] Ranking rank(Pool pool) const;
 
     std::vector<Row> rows_;
     std::unordered_map<std::uint64_t, std::size_t> row_of_;  // by the number of the feature
     std::set<std::uint64_t> aims_;
-    std::array<Ranking, 3> rankings_;  // by pool
+    std::array<Ranking, 2> rankings_;  // by pool
 };
 
 }  // namespace brokersim

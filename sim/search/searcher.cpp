@@ -5,9 +5,12 @@
 
 namespace brokersim {
 
-Searcher::Searcher(std::uint64_t seed, const std::vector<std::uint64_t>& weights,
-                   SearchPolicy policy)
-    : random_{seed, "search"}, policy_{policy}, shares_{weights} {}
+Searcher::Searcher(std::uint64_t seed, const std::vector<std::uint64_t>& weights)
+    : fresh_{seed, "search"}, random_{seed, "search.vary"}, weights_{weights} {
+    for (std::uint64_t const weight : weights) {
+        scenarios_.add(static_cast<double>(weight));
+    }
+}
 
 void Searcher::carry(const std::vector<SearchInput>& corpus) {
     carried_.insert(carried_.end(), corpus.begin(), corpus.end());
@@ -15,19 +18,20 @@ void Searcher::carry(const std::vector<SearchInput>& corpus) {
 
 Searcher::Trial Searcher::next() {
     constexpr std::uint64_t runs_before_varying = 300;  // until then every feature seems rare
+    constexpr double varied_share = 0.25;               // of the time
     double const own_ns = spent_ns(Origin::fresh) + spent_ns(Origin::varied);
     if (!carried_.empty() && spent_ns(Origin::carried) <= own_ns) {
         Trial trial{std::move(carried_.front()), Origin::carried};
         carried_.pop_front();
         return trial;
     }
-    if (runs_ >= runs_before_varying && spent_ns(Origin::varied) < policy_.varied_share * own_ns) {
+    if (runs_ >= runs_before_varying && spent_ns(Origin::varied) < varied_share * own_ns) {
         if (std::optional<FeatureTable::Pick> picked = pick()) {
             picked->input.variation.push_back(draw_step(picked->moment));
             return {std::move(picked->input), Origin::varied};
         }
     }
-    return {{shares_.draw(random_), random_.next()}, Origin::fresh};
+    return {{static_cast<std::uint32_t>(scenarios_.draw(fresh_)), fresh_.next()}, Origin::fresh};
 }
 
 std::optional<FeatureTable::Pick> Searcher::pick() {
@@ -37,21 +41,19 @@ std::optional<FeatureTable::Pick> Searcher::pick() {
             return aimed;
         }
     }
-    bool const by_state = draw_fraction(random_) < policy_.state_share;
-    return features_.pick(by_state ? Pool::states : Pool::branches, random_);
+    return features_.pick(Pool::all, random_);
 }
 
-VariationStep Searcher::draw_step(Moment moment) {
+VariationStep Searcher::draw_step(Time moment) {
     using enum VariationStep::Kind;
-    constexpr std::array kinds{settings, settings, settings, future, future,
-                               drop,     drop,     timing,   add,    move};
+    constexpr std::array kinds{settings, settings, settings, future, future, drop, drop};
     VariationStep::Kind const kind = kinds[random_.below(kinds.size())];
-    std::int64_t at_ns = moment.at.nanoseconds();
-    // Some steps begin earlier, so that the run may come to the feature in another way.
-    if (kind == timing || (kind == future && random_.below(2) == 0)) {
+    std::int64_t at_ns = moment.nanoseconds();
+    // Some futures begin earlier, so that the run may come to the feature in another way.
+    if (kind == future && random_.below(2) == 0) {
         at_ns -= std::min(random_.log_uniform(1'000'000, 2'000'000'000), at_ns);
     }
-    return {kind, Time{} + Duration{at_ns / 1000 * 1000}, moment.broker, random_.next() >> 32U};
+    return {kind, Time{} + Duration{at_ns / 1000 * 1000}, random_.next() >> 32U};
 }
 
 void Searcher::learn(const Trial& trial, const Feedback& feedback, bool passed) {
@@ -59,12 +61,9 @@ void Searcher::learn(const Trial& trial, const Feedback& feedback, bool passed) 
     auto const cost_ns = static_cast<double>(feedback.cpu_ns + 1);
     ++runs_;
     spent_ns_[static_cast<std::size_t>(trial.origin)] += cost_ns;
-    bool const may_vary = passed && shares_.is_searched(input.scenario) &&
-                          input.variation.size() < variation_steps_max;
-    double const rarity = features_.add_run(feedback, may_vary ? &input : nullptr);
-    if (trial.origin == Origin::fresh) {
-        shares_.add_run(input.scenario, cost_ns, rarity);
-    }
+    bool const may_vary =
+        passed && weights_[input.scenario] > 0 && input.variation.size() < variation_steps_max;
+    features_.add_run(feedback, may_vary ? &input : nullptr);
 }
 
 std::vector<SearchInput> Searcher::corpus() const {

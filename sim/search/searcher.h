@@ -1,13 +1,13 @@
 // Searcher: chooses the next run of a guided search from the feedback of the earlier ones.
 //
-// A bug shows only in runs that reach its code or state, so the search spends its time on the
-// features that few runs have had. It draws fresh seeds from the scenarios that yield such
-// features, and varies the owner of a rare feature at the moment of that feature.
+// A bug shows only in runs that reach its code or state, so the search spends time on the
+// features that few runs have had. Beside fresh seeds, it varies the owner of a rare feature at the
+// moment of that feature.
 #pragma once
 
 #include "broker_core/base/random.h"
 #include "sim/search/feature_table.h"
-#include "sim/search/scenario_shares.h"
+#include "sim/search/weighted_choice.h"
 
 #include <array>
 #include <cstdint>
@@ -17,12 +17,6 @@
 #include <vector>
 
 namespace brokersim {
-
-/// The yardstick changes these to measure each part of the search.
-struct SearchPolicy {
-    double varied_share = 0.25;  // of the time
-    double state_share = 0;      // of the varied runs: chosen by abstract states, not by branches
-};
 
 class Searcher {
 public:
@@ -34,8 +28,7 @@ public:
     };
 
     /// weights: of each scenario in a random campaign; 0: it is not searched.
-    Searcher(std::uint64_t seed, const std::vector<std::uint64_t>& weights,
-             SearchPolicy policy = {});
+    Searcher(std::uint64_t seed, const std::vector<std::uint64_t>& weights);
 
     /// Adds runs of an earlier search. They get half of the time until all are played.
     void carry(const std::vector<SearchInput>& corpus);
@@ -53,11 +46,12 @@ private:
         return spent_ns_[static_cast<std::size_t>(origin)];
     }
     [[nodiscard]] std::optional<FeatureTable::Pick> pick();
-    [[nodiscard]] VariationStep draw_step(Moment moment);
+    [[nodiscard]] VariationStep draw_step(Time moment);
 
+    broker::Random fresh_;  // draws as a random search does, so that the two compare well
     broker::Random random_;
-    SearchPolicy policy_;
-    ScenarioShares shares_;
+    std::vector<std::uint64_t> weights_;
+    WeightedChoice scenarios_;
     FeatureTable features_;
     std::deque<SearchInput> carried_;
     std::array<double, 4> spent_ns_{};  // by origin

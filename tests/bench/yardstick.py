@@ -21,9 +21,6 @@ def command_line():
     parser.add_argument("build", type=pathlib.Path, help=argparse.SUPPRESS)
     parser.add_argument("--search", choices=("random", "guided"), default="guided")
     parser.add_argument("--corpus", help="a campaign folder or a corpus for the guided search")
-    parser.add_argument("--varied", metavar="SHARE", help="of the time: for varied runs")
-    parser.add_argument("--states", metavar="SHARE",
-                        help="of the varied runs: chosen by abstract states")
     parser.add_argument("--half", choices=("tuning", "report"), default="tuning",
                         help="tune with one half of each set, and report the other (default: "
                              "tuning)")
@@ -55,8 +52,7 @@ def search(options, campaign):
     with path.open("w") as runs:
         subprocess.run([options.build / "sim" / program, "search", "--search", options.search,
                         "--budget", f"{options.seconds}s", "--seed", str(seed),
-                        *(f"--{name}={value}" for name in ("corpus", "varied", "states")
-                          if (value := getattr(options, name)))],
+                        *([f"--corpus={options.corpus}"] if options.corpus else [])],
                        stdout=runs, check=True)
     return path
 

@@ -12,18 +12,19 @@ from environment import BROKERSIM, ROOT
 from support import SMALL, campaign, pasted, run, summary
 
 GUIDED = ("--search", "guided")
+CRASHING_SEED = "8a49ee3"
 HEAD = '{"format":"brokersim-corpus/1"}\n'
 
 
 def hasty_scenario(folder):
-    """With the sound broker it fails if a crash comes too late to settle. Its crashes wait for an
-    event that never comes, so only a varied run has one."""
+    """With the sound broker it fails if a crash comes too late to settle. Hardly any seed but
+    CRASHING_SEED has crashes, so only a run that takes its future from that one fails."""
     path = folder / "hasty.json"
     path.write_text(json.dumps({
         "format": 1, "name": path.stem, "why": "A test.",
         "cluster": {"brokers": 3, "topics": [{"name": "orders", "partitions": 1}]},
-        "workload": {"messages": {"uniform": [5, 20]}, "rate": "20/s"},
-        "faults": {"random": {"crash": {"every": "200ms", "events": ["wal_sync_failed"],
+        "workload": {"messages": {"uniform": [45, 60]}, "rate": "20/s"},
+        "faults": {"random": {"crash": {"every": "240ms", "enabled": 0.00000001,
                                         "for": "100ms", "target": "all"}}},
         "run": {"warm_up": "1s", "virtual_time": "2s", "settle": "150ms"},
         "expect": {"holds": ["safety", "liveness"]}}))
@@ -42,7 +43,8 @@ def test_findings_of_four_shards_replay_from_their_bundles_alone(tmp_path):
         late_crashes = tmp_path / f"corpus-{i}"
         late_crashes.write_text(HEAD + "".join(
             json.dumps({"scenario": "hasty", "seed": hex(8 * i + n),
-                        "variation": f"add:2950000:0:{n}"}) + "\n" for n in range(8)))
+                        "variation": f"future:2000000:{CRASHING_SEED}"}) + "\n"
+            for n in range(8)))
         return ["--corpus", late_crashes, "--budget", budget, "--seed", "7", "-j", "1",
                 "--shard", f"{i + 1}/4"]
 

@@ -36,45 +36,46 @@ RunConfig draw_varied(Scenario scenario, std::uint64_t seed, Variation variation
 }  // namespace
 
 TEST_CASE("variation: its text is read back, and mistakes are named", "[scenarios]") {
-    std::string const text = "settings:0:0:1f+add:2500001:3:ffffffffffffffff";
+    std::string const text = "settings:0:1f+future:2500001:ffffffffffffffff";
     Variation const variation = read_variation(text).value();
     CHECK(variation.at(1) ==
-          Step{Step::Kind::add, Time{} + Duration{2'500'001'000}, 3, UINT64_MAX});
+          Step{Step::Kind::future, Time{} + Duration{2'500'001'000}, UINT64_MAX});
     CHECK(write_variation(variation) == text);
     CHECK(read_variation("").value().empty());
 
-    for (const char* const wrong : {"add", "add:1:2", "plus:1:2:3", "add:-1:2:3", "add:1:2:3:4",
-                                    "add:1:999:3", "add:99999999999999999:0:1", "+add:1:2:3"}) {
+    for (const char* const wrong : {"drop", "drop:1", "plus:1:3", "drop:-1:3", "drop:1:2:3",
+                                    "drop:99999999999999999:1", "+drop:1:3"}) {
         CHECK_THAT(read_variation(wrong).error(), Catch::StartsWith("step 1 "));
     }
+    CHECK_THAT(read_variation("drop:1:3+").error(), Catch::StartsWith("step 2 "));
     CHECK_FALSE(read_variation(write_variation(Variation(variation_steps_max + 1))).has_value());
 }
 
 TEST_CASE("variation: a path names it, and a file keeps it", "[scenarios]") {
     std::string const plain = swarms + "election-swarm.json";
-    Scenario const varied = parse_scenario(varied_path(plain, "drop:0:0:7")).scenario.value();
+    Scenario const varied = parse_scenario(varied_path(plain, "drop:0:7")).scenario.value();
     CHECK(varied.name == "election-swarm");
     CHECK(varied.hash != parse_scenario(plain).scenario.value().hash);
     CHECK(parse_scenario_text(plain, write_scenario(varied)).scenario.value().hash == varied.hash);
     CHECK(parse_scenario(plain + "@vary=drop").diagnostics.at(0).code == "SCN235");
 
-    std::string suffix = varied_path("a.json@acks=1", "drop:0:0:7").substr(7);
-    CHECK(take_variation(suffix) == "drop:0:0:7");
+    std::string suffix = varied_path("a.json@acks=1", "drop:0:7").substr(7);
+    CHECK(take_variation(suffix) == "drop:0:7");
     CHECK(suffix == "acks=1");
 
     ScenarioCache cache;
-    CHECK(cache.get(varied_path(plain, "drop:0:0:7")).value()->run.variation.size() == 1);
+    CHECK(cache.get(varied_path(plain, "drop:0:7")).value()->run.variation.size() == 1);
     CHECK(cache.get(plain).value()->run.variation.empty());
 }
 
-TEST_CASE("variation: steps at a moment leave the past alone, and change the rest", "[scenarios]") {
+TEST_CASE("variation: `future` leaves the past alone, and changes the rest", "[scenarios]") {
     Scenario const scenario = parse_scenario(swarms + "election-swarm.json").scenario.value();
-    auto const kind = GENERATE(Step::Kind::future, Step::Kind::add);
     int changed = 0;
     for (std::uint64_t seed = 0; seed < 50; ++seed) {
         RunConfig const parent = draw_run(scenario, seed);
-        RunConfig const child = draw_varied(
-            scenario, seed, {{kind, Time{} + parent.warm_up + one_second, 1, seed + 99}});
+        RunConfig const child =
+            draw_varied(scenario, seed,
+                        {{Step::Kind::future, Time{} + parent.warm_up + one_second, seed + 99}});
         CHECK(child.drawn_values == parent.drawn_values);
         CHECK(faults_before(child, one_second) == faults_before(parent, one_second));
         changed +=
@@ -109,14 +110,12 @@ TEST_CASE("variation: any steps keep the script, the kinds and the fault phase",
         for (Step& step : variation) {
             step.kind = static_cast<Step::Kind>(random.below(variation_kinds));
             step.at = Time{} + random.between(Duration{}, one_second * 8);
-            step.broker = static_cast<std::uint32_t>(random.below(9));
             step.seed = random.next();
         }
         RunConfig const run = draw_varied(scenario, seed, variation);
         std::set<std::string> ids;
         for (const Element& element : run.plan) {
             CHECK(ids.insert(element.id).second);
-            CHECK(element.target.number <= run.brokers);
             CHECK((
                 element.scripted ||
                 (std::ranges::count(scenario.faults.random, element.kind, &RandomFault::kind) > 0 &&

@@ -2,7 +2,7 @@
 //
 // A variation stays within its scenario. It takes every value and every fault from the scenario's
 // own distributions, keeps faults within the fault phase and the limits, and leaves scripted faults
-// alone. Only the times of random faults may differ from all that a seed can draw.
+// alone.
 #pragma once
 
 #include "scenarios/src/draw/draw_streams.h"

@@ -11,8 +11,7 @@
 namespace brokersim {
 namespace {
 
-constexpr std::array<std::string_view, variation_kinds> step_names = {
-    "settings", "timing", "future", "add", "move", "drop"};
+constexpr std::array<std::string_view, variation_kinds> step_names = {"settings", "future", "drop"};
 constexpr std::int64_t microsecond_ns = 1000;
 
 /// Removes the text up to the next `separator` from `text`, and returns it.
@@ -33,15 +32,13 @@ std::optional<VariationStep> read_variation_step(std::string_view text) {
     constexpr std::uint64_t week_us = 7ULL * 24 * 3600 * 1'000'000;
     const auto* const name = std::ranges::find(step_names, take_until(':', text));
     std::optional<std::uint64_t> const at = whole_number(take_until(':', text), 10, week_us);
-    std::optional<std::uint64_t> const broker = whole_number(take_until(':', text), 10, UINT8_MAX);
     std::optional<std::uint64_t> const seed = whole_number(text, 16, UINT64_MAX);
-    if (name == step_names.end() || !at || !broker || !seed) {
+    if (name == step_names.end() || !at || !seed) {
         return std::nullopt;
     }
     return VariationStep{
         static_cast<VariationStep::Kind>(name - step_names.begin()),
-        broker::Time{} + broker::Duration{static_cast<std::int64_t>(*at) * microsecond_ns},
-        static_cast<std::uint32_t>(*broker), *seed};
+        broker::Time{} + broker::Duration{static_cast<std::int64_t>(*at) * microsecond_ns}, *seed};
 }
 
 }  // namespace
@@ -49,21 +46,21 @@ std::optional<VariationStep> read_variation_step(std::string_view text) {
 std::string write_variation(const Variation& variation) {
     std::string text;
     for (const VariationStep& step : variation) {
-        text += fmt::format("{}{}:{}:{}:{:x}", text.empty() ? "" : "+",
+        text += fmt::format("{}{}:{}:{:x}", text.empty() ? "" : "+",
                             step_names.at(static_cast<std::size_t>(step.kind)),
-                            step.at.nanoseconds() / microsecond_ns, step.broker, step.seed);
+                            step.at.nanoseconds() / microsecond_ns, step.seed);
     }
     return text;
 }
 
 tl::expected<Variation, std::string> read_variation(std::string_view text) {
     Variation variation;
-    while (!text.empty()) {
+    for (bool has_more = !text.empty(); has_more;) {
+        has_more = text.find('+') != std::string_view::npos;
         std::optional<VariationStep> const step = read_variation_step(take_until('+', text));
         if (!step) {
-            return tl::unexpected(
-                fmt::format("step {} of the variation is not KIND:MICROSECONDS:BROKER:SEED",
-                            variation.size() + 1));
+            return tl::unexpected(fmt::format(
+                "step {} of the variation is not KIND:MICROSECONDS:SEED", variation.size() + 1));
         }
         if (variation.size() == variation_steps_max) {
             return tl::unexpected(

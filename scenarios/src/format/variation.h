@@ -1,7 +1,7 @@
 // Variation: the steps by which a guided search derives a run from the run of a seed.
 //
 // A step is only a kind, a moment and a seed; draw/vary.h says what it does to a run. Its text is
-// KIND:MICROSECONDS:BROKER:SEED with a hexadecimal seed, and steps are joined by "+".
+// KIND:MICROSECONDS:SEED with a hexadecimal seed, and steps are joined by "+".
 #pragma once
 
 #include "broker_core/base/time.h"
@@ -18,16 +18,12 @@ namespace brokersim {
 struct VariationStep {
     enum class Kind : std::uint8_t {
         settings,  // draws some values and some kinds of fault anew
-        timing,    // draws the latencies from the moment on anew
-        future,    // as timing, and the random faults from the moment on are those of the seed
-        add,       // adds a random fault right after the moment, if possible at the broker
-        move,      // moves one of the last random faults before the moment
+        future,    // the latencies and the random faults from the moment on are those of the seed
         drop,      // drops some random faults
     };
 
     Kind kind = Kind::settings;
-    broker::Time at;           // since the start of the run
-    std::uint32_t broker = 0;  // from 1; 0: none
+    broker::Time at;  // since the start of the run
     std::uint64_t seed = 0;
 
     friend auto operator<=>(const VariationStep&, const VariationStep&) = default;

@@ -183,7 +183,7 @@ constexpr std::array table = {
             R"x("target": "coordinator(biling)")x", R"x("target": "coordinator(billing)")x"},
     CodeRow{"SCN235", "a variation that cannot be read",
             "A guided search writes run.variation. Copy it whole from its command or its bundle.",
-            R"("variation": "future:2500000")", R"("variation": "future:2500000:0:9f3c")"},
+            R"("variation": "future:2500000")", R"("variation": "future:2500000:9f3c")"},
 };
 
 }  // namespace

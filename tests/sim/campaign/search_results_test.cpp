@@ -13,7 +13,7 @@ reports::Manifest shard_manifest(std::uint32_t shard) {
 }
 
 reports::SeedResult run_with(const char* verdict) {
-    return {.scenario = "a", .scenario_hash = "1", .verdict = verdict, .variation = "drop:0:0:1"};
+    return {.scenario = "a", .scenario_hash = "1", .verdict = verdict, .variation = "drop:0:1"};
 }
 
 std::string lines_of(const std::vector<ClosedChunk>& closed) {
@@ -47,7 +47,7 @@ TEST_CASE("search chunks: a failure is written at once, and no number repeats", 
     CHECK(merge.chunks().size() == 3);
     CHECK(merge.conflicts().empty());
     CHECK(merge.seeds().size() == 3);
-    CHECK(merge.seeds().at(0).variation == "drop:0:0:1");
+    CHECK(merge.seeds().at(0).variation == "drop:0:1");
 }
 
 TEST_CASE("search chunks: void runs of a search do not weaken the campaign", "[sim]") {

@@ -4,7 +4,6 @@
 #include <catch2/catch.hpp>
 
 #include <algorithm>
-#include <map>
 
 namespace brokersim {
 namespace {
@@ -13,13 +12,13 @@ using Origin = Searcher::Origin;
 
 constexpr std::uint64_t common_block = 1;
 constexpr std::uint64_t rare_block = 2;
-constexpr Moment rare_moment{Time{} + Duration{3'000'000'000}, 2};
+constexpr Time rare_moment = Time{} + Duration{3'000'000'000};
 
 Feedback feedback_of(std::initializer_list<std::uint64_t> blocks) {
     Feedback feedback{.cpu_ns = 1'000'000, .sightings = {}};
     for (std::uint64_t const block : blocks) {
         feedback.sightings.push_back(
-            {Feature::of_block(block, 0), 1, block == rare_block ? rare_moment : Moment{}});
+            {Feature::of_block(block, 0), 1, block == rare_block ? rare_moment : Time{}});
     }
     return feedback;
 }
@@ -41,7 +40,7 @@ std::ptrdiff_t variations_of(const std::vector<Searcher::Trial>& trials, std::ui
 }
 
 TEST_CASE("search: it varies the run with a rare feature, at that moment", "[sim]") {
-    Searcher searcher{1, {1}, {.varied_share = 0.25}};
+    Searcher searcher{1, {1}};
     searcher.learn({{0, 7}, Origin::planned}, feedback_of({rare_block}), true);
     auto const trials = play_common(searcher, 400);
     CHECK(std::ranges::count(trials, Origin::varied, &Searcher::Trial::origin) ==
@@ -49,8 +48,7 @@ TEST_CASE("search: it varies the run with a rare feature, at that moment", "[sim
     CHECK(variations_of(trials, 7) > 30);
     for (const Searcher::Trial& trial : trials) {
         if (trial.input.seed == 7 && trial.input.variation.size() == 1) {
-            CHECK(trial.input.variation[0].at <= rare_moment.at);
-            CHECK(trial.input.variation[0].broker == rare_moment.broker);
+            CHECK(trial.input.variation[0].at <= rare_moment);
         }
     }
     CHECK(searcher.corpus().front() == SearchInput{0, 7});
@@ -64,19 +62,6 @@ TEST_CASE("search: it keeps no failed run, and none of an unsearched scenario", 
     for (const Searcher::Trial& trial : play_common(searcher, 400)) {
         CHECK((trial.input.scenario == 0 && trial.input.seed != 7));
     }
-}
-
-TEST_CASE("search: fresh seeds go to the scenario that still reaches new blocks", "[sim]") {
-    Searcher searcher{1, {1, 1}, {.varied_share = 0}};
-    std::map<std::uint32_t, int> runs;
-    for (std::uint64_t block = 10; block < 1010; ++block) {
-        Searcher::Trial const trial = searcher.next();
-        ++runs[trial.input.scenario];
-        searcher.learn(trial, feedback_of({trial.input.scenario == 1 ? block : common_block}),
-                       true);
-    }
-    CHECK(runs[1] > 700);
-    CHECK(runs[0] > 20);
 }
 
 TEST_CASE("search: an aim gets varied runs although its block is common", "[sim]") {
