@@ -16,6 +16,7 @@ brokersim_library(brokersim_oracle brokersim::oracle SIM_HEADERS
             groups/group_call.cpp groups/group_checks.cpp groups/group_view.cpp
             groups/rebalance_rules.cpp groups/resumed_groups.cpp groups/rewrite_rule.cpp
             invariants/admin_answers.cpp invariants/newest_move.cpp
+            invariants/partition_window.cpp
             invariants/compaction_backlog.cpp invariants/entry_rules.cpp invariants/fetch_limits.cpp
             invariants/idle_tails.cpp invariants/incoming_snapshots.cpp
             invariants/leader_lineage.cpp invariants/leader_returns.cpp invariants/move_targets.cpp

@@ -115,6 +115,7 @@ void LeaderChecks::on_appended(std::uint32_t node, const broker::Replica& leader
     // The oracle no longer follows a deleted log, so any append there may change members.
     if (!logs_.has_ended(fact.partition)) {
         expiry_.on_appended(node, fact, leader.records().producers(), now);
+        window_.on_appended(node, leader, fact);
         const InfoLog& memory = logs_.memory(node, fact.partition);
         if (memory.configuration_index(fact.last) < fact.index) {
             return;

@@ -26,6 +26,7 @@
 #include "sim/oracle/invariants/membership_rules.h"
 #include "sim/oracle/invariants/message_rules.h"
 #include "sim/oracle/invariants/move_targets.h"
+#include "sim/oracle/invariants/partition_window.h"
 #include "sim/oracle/invariants/pre_votes.h"
 #include "sim/oracle/invariants/producer_expiry.h"
 #include "sim/oracle/invariants/quorum_contact.h"
@@ -51,6 +52,7 @@ public:
           transfers_{evidence, tuning, lagging_},
           incoming_{evidence, tuning},
           expiry_{evidence, tuning},
+          window_{evidence, tuning},
           moves_{evidence, tuning},
           pre_votes_{evidence, tuning},
           handovers_{evidence},
@@ -128,6 +130,7 @@ private:
     SnapshotTransfers transfers_;
     IncomingSnapshots incoming_;
     ProducerExpiry expiry_;
+    PartitionWindow window_;
     MoveTargets moves_;
     PreVotes pre_votes_;
     Handovers handovers_;

@@ -283,6 +283,7 @@
 //     ends within its event budget, and each step of a broker within the run's limit of time.
 //     repeated_appends.h: a leader sends entries again only if rejections last, and old ones not
 //     one by one. append_bytes.h: each reply of a follower permits one window of bytes.
+//     sim/drills/restart.cpp: a start after a graceful stop uses the indexes of its segments.
 // L6  sim/oracle/progress_watch.h, sim/world/progress_rule.cpp
 //     During the faults, a healthy majority of a partition's voters keeps committing.
 // L7  sim/oracle/stall_watch.h, sim/world/stall_rule.cpp
@@ -300,6 +301,7 @@
 //     reserve could hold, and no log whose records are all deleted. Only essential files get
 //     the space of the reserve.
 //     admission_limit.h: batches in flight stay within broker.admission_bytes.
+//     partition_window.h: those of one partition stay within its limits.
 //     sim/oracle/groups/group_checks.h: the coordinator rewrites its log of offsets.
 //     sim/world/memory_rule.h: a broker keeps no state of connections that have ended.
 // L9  sim/world/catch_up_rule.h
