@@ -278,8 +278,9 @@ enum class DrillAction : std::uint8_t {
     wrong_repair,  // passes one of these flags where it must not act
     older_copy,    // starts the peers on copies that lack committed records
     full_disk,     // starts the broker on a disk that another program has filled
+    restart,       // stops the broker gracefully, and starts it again
 };
-inline constexpr std::size_t drill_action_count = static_cast<std::size_t>(DrillAction::full_disk);
+inline constexpr std::size_t drill_action_count = static_cast<std::size_t>(DrillAction::restart);
 
 /// The kind of request that the fault `request` sends.
 enum class RequestWord : std::uint8_t {
@@ -373,6 +374,9 @@ inline constexpr std::array message_words = {
 constexpr std::uint32_t bit_of(MessageWord word) {
     return 1U << static_cast<std::uint32_t>(word);
 }
+
+/// The event that a broker hits a probe which no broker has hit for a while.
+inline constexpr std::string_view rare_probe_event = "rare_probe";
 
 struct Trigger {
     enum class Kind : std::uint8_t { at, when, arm } kind = Kind::at;
@@ -476,6 +480,7 @@ struct Element {
     bool replaced = false;                        // member_stall: a new instance starts meanwhile
     GroupAction group_action = GroupAction::any;  // group_admin
     std::string consumer_group;                   // group_admin; empty: a random one
+    bool any_shape = false;  // joint_change: also draws the learners, and any number of voters
 };
 
 /// Whether it may have no target: random, or a random plan that was saved as a script.

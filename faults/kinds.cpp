@@ -82,7 +82,7 @@ constexpr KindRules rules[] = {
     {K::replace_voter, brokers, P::every, false, false, "partition asks_early then then_after",
      W::no, D::none},
     {K::joint_change, none, P::every, false, false,
-     "partition asks_early reassigns then then_after", W::no, D::none},
+     "partition asks_early reassigns then then_after any_shape", W::no, D::none},
     {K::delete_records, none, P::every, false, false, "partition percent", W::no, D::none},
     {K::create_topic, none, P::every, false, false, "topic", W::no, D::none},
     {K::delete_topic, none, P::every, false, false, "topic gives_up", W::no, D::none},

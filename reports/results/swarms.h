@@ -10,20 +10,18 @@
 namespace brokersim::reports {
 
 /// For each scenario, whether it is one of the campaign's swarms: a scenario that must pass and is
-/// drawn with the highest weight. Normally those are the scenarios with swarm faults or swarm
-/// tuning; in a campaign without any, all drawn scenarios.
+/// drawn with a weight above 1. Normally those are the scenarios with swarm faults or swarm tuning;
+/// in a campaign without any, all drawn scenarios.
 inline std::vector<bool> swarms_of(const Manifest& manifest) {
     auto const weight_of = [](const CampaignScenario& one) {
         return one.drawn && !one.is_canary() ? one.weight : 0;
     };
-    std::uint64_t highest = 1;
-    for (const CampaignScenario& one : manifest.scenarios) {
-        highest = std::max(highest, weight_of(one));
-    }
+    bool const has_any = std::ranges::any_of(
+        manifest.scenarios, [&](const CampaignScenario& one) { return weight_of(one) > 1; });
     std::vector<bool> swarms;
     swarms.reserve(manifest.scenarios.size());
     for (const CampaignScenario& one : manifest.scenarios) {
-        swarms.push_back(weight_of(one) == highest);
+        swarms.push_back(weight_of(one) > (has_any ? 1 : 0));
     }
     return swarms;
 }

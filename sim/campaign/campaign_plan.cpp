@@ -35,7 +35,9 @@ bool draws_anything(const Scenario& scenario) {
     return scenario.faults.swarm || !scenario.faults.random.empty();
 }
 
-reports::CampaignScenario describe(const Scenario& scenario, const std::string& path) {
+/// is_named: the user has named this scenario, and not its folder.
+reports::CampaignScenario describe(const Scenario& scenario, const std::string& path,
+                                   bool is_named) {
     reports::CampaignScenario one;
     one.name = scenario.name;
     one.path = path;
@@ -58,14 +60,16 @@ reports::CampaignScenario describe(const Scenario& scenario, const std::string& 
     one.drawn = draws_anything(scenario) && scenario.expect.kind == ExpectSpec::Kind::holds;
     one.sometimes = scenario.expect.sometimes;
     one.sometimes_after = std::max(4 * scenario.run.seed_count, sometimes_after_min);
-    one.weight = scenario.faults.swarm || scenario.tuning.swarm ? 8 : 1;
+    std::uint64_t const usual = scenario.faults.swarm || scenario.tuning.swarm ? 8 : 1;
+    one.weight = is_named && scenario.weight == 0U ? usual : scenario.weight.value_or(usual);
+    one.drawn = one.drawn && one.weight > 0;
     return one;
 }
 
 /// How many more chunks a scenario needs after its first ones, to reach the seed count of its file
 /// or to judge whether its `sometimes` probes are reached.
 std::uint64_t chunks_to_reserve(const reports::CampaignScenario& one) {
-    if (one.drawn || one.is_canary()) {
+    if (one.drawn || one.is_canary() || one.weight == 0) {
         return 0;
     }
     std::uint64_t const wanted = one.sometimes.empty() ? one.seeds_first : one.sometimes_after;
@@ -97,7 +101,8 @@ ExitCode add_scenarios(const std::string& name, const std::vector<std::string>& 
                     return ExitCode::scenario;
                 }
             }
-            reports::CampaignScenario const one = describe(*scenario, path);
+            reports::CampaignScenario const one =
+                describe(*scenario, path, !files::is_directory(name));
             bool const there = std::any_of(list.begin(), list.end(), [&](const auto& other) {
                 return other.path == one.path;
             });
@@ -215,6 +220,7 @@ ExitCode make_manifest(const CampaignCommand& command, reports::Manifest& manife
             std::ranges::all_of(manifest.scenarios, &reports::CampaignScenario::is_canary);
         for (reports::CampaignScenario& one : manifest.scenarios) {
             one.drawn = only_canaries ? !plants(one) : !one.is_canary();
+            one.weight = std::max<std::uint64_t>(one.weight, 1);
         }
     }
     for (reports::CampaignScenario& one : manifest.scenarios) {

@@ -16,7 +16,7 @@ DrillOutcome run_drill(const DrillPlan& plan) {
     constexpr std::array drills = {
         start_on_incomplete_copy,  start_with_wrong_flags, migrate_directory, join_with_other_flags,
         join_on_foreign_directory, append_topic,           repair_partition,  misuse_repair_flag,
-        restore_older_copies,      start_on_full_disk};
+        restore_older_copies,      start_on_full_disk,     restart_after_stop};
     static_assert(drills.size() == drill_action_count);
     DrillOutcome outcome;
     try {

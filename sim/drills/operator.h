@@ -84,5 +84,6 @@ void repair_partition(Operator& op);
 void misuse_repair_flag(Operator& op);
 void restore_older_copies(Operator& op);
 void start_on_full_disk(Operator& op);
+void restart_after_stop(Operator& op);
 
 }  // namespace brokersim

@@ -185,6 +185,26 @@ std::optional<broker::ChangeMembers> drawn_voters(FaultScene& scene, std::uint32
     return change.voters == view.members.voters ? std::nullopt : std::optional{change};
 }
 
+/// Makes each eligible broker a voter, a learner or no member. So one change may also shrink the
+/// voters to one, demote the leader, or remove learners.
+std::optional<broker::ChangeMembers> drawn_roles(FaultScene& scene, const View& view,
+                                                 const ReplicaRoles& roles) {
+    broker::ChangeMembers change;
+    scene.hosts.clear();
+    for (std::uint32_t const host : roles.eligible()) {
+        std::uint64_t const role = scene.random.below(4);
+        if (role < 2) {
+            scene.hosts.push_back(host);
+            join(change.voters, scene.cluster.member(host));
+        } else if (role == 2) {
+            join(change.learners, scene.cluster.member(host));
+        }
+    }
+    bool const is_same =
+        change.voters == view.members.voters && change.learners == view.members.learners;
+    return change.voters.empty() || is_same ? std::nullopt : std::optional{change};
+}
+
 std::optional<broker::AdminRequested> compose(FaultScene& scene, std::uint32_t partition) {
     std::optional<View> const view = scene.cluster.partition_view(partition);
     FaultKind const kind = scene.element.kind;
@@ -218,8 +238,9 @@ std::optional<broker::AdminRequested> compose(FaultScene& scene, std::uint32_t p
         return request;
     }
     std::optional<broker::ChangeMembers> const change =
-        kind == FaultKind::joint_change ? drawn_voters(scene, partition, *view, roles)
-                                        : change_of_one(scene, partition, *view, roles);
+        kind != FaultKind::joint_change ? change_of_one(scene, partition, *view, roles)
+        : scene.element.any_shape       ? drawn_roles(scene, *view, roles)
+                                        : drawn_voters(scene, partition, *view, roles);
     if (!change) {
         return std::nullopt;
     }

@@ -1,6 +1,7 @@
 // Rewrites drawn faults and drawn values as explicit parts of a scenario.
 #include "sim/run/scripted_plan.h"
 
+#include "scenarios/src/format/keys.h"
 #include "scenarios/src/format/run_config.h"
 #include "scenarios/src/format/writer.h"
 #include "scenarios/src/load/parser.h"
@@ -57,9 +58,7 @@ void let_impossible_faults_miss(Scenario& scenario) {
 Scenario with_script(const Scenario& scenario, const std::vector<Element>& plan,
                      std::uint64_t seed) {
     Scenario scripted = scenario;
-    scripted.faults.random.clear();
-    scripted.faults.swarm = false;
-    scripted.faults.script.clear();
+    scripted.faults = {.heal = scenario.faults.heal, .limits = scenario.faults.limits};
     for (const Element& element : plan) {
         scripted.faults.script.emplace_back(as_scripted(element));
     }
@@ -74,6 +73,11 @@ Scenario with_script(const Scenario& scenario, const std::vector<Element>& plan,
         scripted.workload.members = Distribution::fixed(std::ssize(drawn.members));
         scripted.workload.groups =
             Distribution::fixed(std::max<std::int64_t>(std::ssize(drawn.groups), 1));
+    }
+    if (scenario.workload.steps.empty() && scenario.workload.rate_mhz.smallest() == spread_rate) {
+        // The rate must stay when the run or the workload gets shorter.
+        scripted.workload.rate_mhz =
+            Distribution::fixed(1'000'000'000'000 / drawn.steps.front().interval.nanoseconds());
     }
     scripted.run.warm_up = Distribution::fixed(drawn.warm_up.nanoseconds());
     scripted.run.virtual_time = Distribution::fixed(drawn.virtual_time.nanoseconds());

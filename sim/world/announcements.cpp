@@ -42,6 +42,9 @@ Announcements::Announcements(const RunConfig& config, FaultEngine& faults, Workl
         awaits_facts_ = awaits_facts_ || step.trigger.partition.has_value();
     }
     probes_.choose(names, config.brokers);
+    if (std::ranges::find(names, rare_probe_event) != names.end()) {
+        rare_probes_.emplace(config.brokers);
+    }
 }
 
 void Announcements::tell(std::string_view event, std::uint32_t host, std::uint64_t times,

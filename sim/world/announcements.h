@@ -6,6 +6,7 @@
 
 #include "sim/world/host.h"
 #include "sim/world/probe_watch.h"
+#include "sim/world/rare_probes.h"
 
 #include <cstdint>
 #include <optional>
@@ -28,7 +29,11 @@ public:
     /// since the last call.
     void look(std::uint32_t host, std::uint32_t incarnation, const broker::Probes& probes);
     /// Fires the triggers that wait for the probes or facts of the host's last step.
-    void on_step(const Host& host) {
+    void on_step(const Host& host, Time now) {
+        if (rare_probes_ &&
+            rare_probes_->look(host.index(), host.incarnation, host.node()->probes(), now)) {
+            tell(rare_probe_event, host.index());
+        }
         if (!probes_.empty()) {
             poll_probes(host);
         }
@@ -46,6 +51,7 @@ private:
     FaultEngine& faults_;
     Workload& workload_;
     ProbeWatch probes_;
+    std::optional<RareProbes> rare_probes_;  // only if a trigger waits for them
     bool awaits_facts_ = false;  // a fault or a step waits for an event of one partition
 };
 

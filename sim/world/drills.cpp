@@ -20,6 +20,8 @@ Rule rule_of(DrillAction action) {
         case DrillAction::foreign_directory:
         case DrillAction::added_topic:
             return Rule::r28;
+        case DrillAction::restart:
+            return Rule::l5;
         case DrillAction::any:
         case DrillAction::migration:
         case DrillAction::repair:

@@ -208,7 +208,7 @@ void Steps::credit_memory(Host& host) {
         note_recovered(host);
     }
     if (faults_.active()) {
-        announcements_.on_step(host);
+        announcements_.on_step(host, setting_.now());
         if (faults_.looks()) {
             faults_.look(host.index());
         }

@@ -336,6 +336,20 @@ def test_plan(tmp_path):
     assert "quick-swarm" in tagged and "t01-no-fault" not in tagged, "--tag takes some of them"
 
 
+def test_weights(tmp_path):
+    def weights(*names):
+        plan = run("campaign", *names, "--seeds", 999, "--no-canaries", "--dry-run").stdout
+        return {line.split()[0]: line.partition("by weight ")[2] for line in plan.splitlines()}
+
+    library = weights("scenarios/library/swarm")
+    assert (library["focus-swarm"], library["quick-swarm"], library["rot-swarm"]) == \
+        ("300", "8", "")
+    assert weights("rot-swarm", "quick-swarm")["rot-swarm"] == "8", "a named one is searched"
+    (tmp_path / "own.json").write_text(json.dumps(
+        {"format": 1, "name": "own", "why": "A test.", "extends": "rot-swarm"}))
+    assert weights(tmp_path, "quick-swarm")["own"] == "8", "a weight is not inherited"
+
+
 def test_budget_and_bad_input(tmp_path):
     timed = campaign(tmp_path / "timed", "--budget", "1s")
     assert timed.returncode == 0 and summary(tmp_path / "timed")["seeds"] > 0, \

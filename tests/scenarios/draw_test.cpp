@@ -82,7 +82,7 @@ TEST_CASE("draw: a fixed set of seeds gives a fixed hash, for every compiler", "
         hash = broker::fold64(hash, broker::hash_text(print(draw_run(swarm, seed))));
     }
 
-    CHECK(fmt::format("{:016x}", hash) == "a484e47cf4ff5aad");
+    CHECK(fmt::format("{:016x}", hash) == "bdd875c4e835e042");
 }
 
 TEST_CASE("draw: a comment or an unrelated key changes no other draw", "[scenarios]") {
@@ -140,6 +140,52 @@ TEST_CASE("draw: faults of a swarm start in the run phase, and modes have their 
     CHECK(one_class < 260);
     CHECK(all > 140);
     CHECK(all < 260);
+}
+
+TEST_CASE("draw: a swarm can have few kinds, at a higher pace, and aimed", "[scenarios]") {
+    struct Counts {
+        std::size_t kinds = 0;
+        std::size_t crashes = 0;
+        std::size_t aimed = 0;
+    };
+    auto const counts_with = [](const std::string& style) {
+        Scenario const scenario = good(R"("faults": {"swarm": true)" + style + "}");
+        Counts counts;
+        for (std::uint64_t seed = 0; seed < 100; ++seed) {
+            RunConfig const run = draw_run(scenario, seed);
+            std::set<FaultKind> kinds;
+            for (const Element& element : run.plan) {
+                const Trigger& trigger = element.trigger;
+                kinds.insert(element.kind);
+                counts.crashes += element.kind == FaultKind::crash ? 1U : 0U;
+                counts.aimed += trigger.event == rare_probe_event ? 1U : 0U;
+                CHECK(trigger.not_after.value_or(trigger.at) + trigger.after < run.virtual_time);
+            }
+            counts.kinds += kinds.size();
+        }
+        return counts;
+    };
+
+    Counts const usual = counts_with("");
+    CHECK(usual.aimed == 0);
+    CHECK(counts_with(R"(, "swarm_kinds": 2)").kinds < usual.kinds / 4);
+    CHECK(counts_with(R"(, "swarm_pace": 1000)").crashes > usual.crashes * 2);
+    CHECK(counts_with(R"(, "swarm_pace": 25)").crashes < usual.crashes / 2);
+    CHECK(counts_with(R"(, "swarm_aimed": 100)").aimed > usual.crashes);
+}
+
+TEST_CASE("draw: spread messages take four fifths of the rest of the run phase", "[scenarios]") {
+    auto const interval_of = [](const std::string& workload) {
+        Scenario const scenario =
+            good(R"("run": {"virtual_time": "10s"}, "workload": )" + workload);
+        CHECK(parse_case(write_scenario(scenario)).scenario.value().hash == scenario.hash);
+        return draw_run(scenario, 1).steps.front().interval.nanoseconds();
+    };
+
+    CHECK(interval_of(R"({"rate": "spread", "messages": 80})") == 100'000'000);
+    CHECK(
+        interval_of(R"({"steps": [{"id": "a", "at": "5s", "messages": 80, "rate": "spread"}]})") ==
+        50'000'000);
 }
 
 TEST_CASE("draw: a scenario's own kind of fault replaces that of the swarm everywhere",

@@ -426,7 +426,7 @@ std::string definitions() {
          pattern("duration", "such as 250ms", "^" + time),
          pattern("signed_duration", "such as -5ms", "^-?" + time),
          pattern("size", "such as 64KiB", fmt::format("^{}(B|KiB|MiB|GiB)$", number)),
-         pattern("rate", "such as 200/s", fmt::format("^{}/(s|m)$", number)),
+         pattern("rate", "such as 200/s", fmt::format("^({}/(s|m)|spread)$", number)),
          pattern("seed", "such as 0x2a", "^(0[xX][0-9a-fA-F]{1,20}|[0-9]{1,20})$"),
          pattern("target", "brokers or clients, such as n1, one or leader(orders/0)",
                  "^(one|minority|minority_third|majority|all|clients|source|rest|n[1-9][0-9]{0,5}"

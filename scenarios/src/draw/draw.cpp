@@ -181,9 +181,17 @@ void draw_groups(Draws& draws, const WorkloadSpec& workload, RunConfig& run) {
     add_offsets_topic(run);
 }
 
-/// Converts a rate per 1000 s to nanoseconds between messages.
-Duration interval_of(std::int64_t rate_mhz) {
-    return Duration{1'000'000'000'000 / rate_mhz};
+/// Returns the time between the messages of `step`. rate_mhz: per 1000 s.
+Duration interval_of(const StepConfig& step, std::int64_t rate_mhz, Duration run_phase) {
+    constexpr std::int64_t ns_per_1000_s = 1'000'000'000'000;
+    if (rate_mhz <= spread_rate) {
+        // A rate that a scenario can state, so that a shrunk scenario can keep it.
+        constexpr std::int64_t shortest_ns = 100;
+        Duration const span = (run_phase - step.trigger.earliest()) / 5 * 4;
+        rate_mhz = ns_per_1000_s / std::clamp(span.nanoseconds() / std::max(step.messages, 1U),
+                                              shortest_ns, ns_per_1000_s);
+    }
+    return Duration{ns_per_1000_s / rate_mhz};
 }
 
 /// Draws one field of the fault or workload step at `pointer`. place: the path of that object in
@@ -203,9 +211,9 @@ void draw_steps(Draws& draws, const WorkloadSpec& workload, RunConfig& run) {
     std::int64_t const rate = draw_key(draws, "workload", "rate", workload.rate_mhz);
     if (workload.steps.empty()) {
         std::int64_t const messages = draw_key(draws, "workload", "messages", workload.messages);
-        run.steps.push_back({.id = "stream",
-                             .messages = static_cast<std::uint32_t>(messages),
-                             .interval = interval_of(rate)});
+        StepConfig stream{.id = "stream", .messages = static_cast<std::uint32_t>(messages)};
+        stream.interval = interval_of(stream, rate, run.virtual_time);
+        run.steps.push_back(std::move(stream));
     }
     for (const StepSpec& spec : workload.steps) {
         std::string const pointer = "/workload/steps/" + spec.id;
@@ -215,7 +223,7 @@ void draw_steps(Draws& draws, const WorkloadSpec& workload, RunConfig& run) {
                       draw_field(draws, pointer, "workload.steps[]", field));
         }
         draw_keys(draws, pointer, key_tables::step_keys, spec, step);
-        step.interval = interval_of(spec.rate_mhz > 0 ? spec.rate_mhz : rate);
+        step.interval = interval_of(step, spec.rate_mhz.value_or(rate), run.virtual_time);
         run.steps.push_back(std::move(step));
     }
 }
@@ -322,8 +330,14 @@ void draw_random_faults(Draws& draws, const FaultSpec& faults, const FaultPhase&
     for (const RandomFault& fault : faults.random) {
         draw_random_fault(draws, fault, phase, plan);
     }
+    auto const draw = [&](std::string_view key, const Distribution& from) {
+        return draw_key(draws, "faults", key, from);
+    };
+    SwarmStyle const style{.kinds = draw("swarm_kinds", faults.swarm_kinds),
+                           .pace = draw("swarm_pace", faults.swarm_pace),
+                           .aimed = draw("swarm_aimed", faults.swarm_aimed)};
     if (faults.swarm) {
-        draw_swarm_faults(draws, faults.random, phase, plan);
+        draw_swarm_faults(draws, style, faults.random, phase, plan);
     }
 }
 

@@ -59,9 +59,17 @@ struct FaultPhase {
 void draw_random_fault(Draws& draws, const RandomFault& fault, const FaultPhase& phase,
                        std::vector<Element>& plan);
 
+/// The drawn values of the keys faults.swarm_*.
+struct SwarmStyle {
+    std::int64_t kinds = 0;
+    std::int64_t pace = 100;  // percent
+    std::int64_t aimed = 0;   // percent of the kinds
+};
+
 /// Appends random faults of every class that the seed enables, except the kinds in `replaced`.
-void draw_swarm_faults(Draws& draws, const std::vector<RandomFault>& replaced,
-                       const FaultPhase& phase, std::vector<Element>& plan);
+void draw_swarm_faults(Draws& draws, const SwarmStyle& style,
+                       const std::vector<RandomFault>& replaced, const FaultPhase& phase,
+                       std::vector<Element>& plan);
 
 /// Sets a field of an element, or of a step's trigger, to its drawn value.
 void set_field(Trigger& trigger, ElementField field, std::int64_t value);

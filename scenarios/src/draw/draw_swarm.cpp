@@ -7,6 +7,9 @@
 // ten outages and network partitions lasts 20-100 T_e. An enabled class happens at least once,
 // however rare it is, and its preconditions are drawn with it: a broker outside the partition that
 // can join, or a learner to promote.
+//
+// A SwarmStyle can focus a seed on a few classes that strike often, or at rare probes. Bugs that
+// need the same two faults in a short time hardly show among twenty classes.
 #include "faults/kinds.h"
 #include "scenarios/src/draw/draw_streams.h"
 #include "scenarios/src/draw/swarm_classes.h"
@@ -79,6 +82,30 @@ std::vector<bool> draw_classes(Draws& draws) {
     return on;
 }
 
+/// Draws `count` classes by their probabilities. Crashes and network partitions keep their own,
+/// because most bugs need one of them to do harm.
+std::vector<bool> draw_few_classes(Draws& draws, std::int64_t count) {
+    std::span<const SwarmClass> const classes = swarm_classes();
+    std::vector<bool> on(classes.size());
+    std::vector<std::size_t> urn;
+    broker::Random random = draws.stream("/faults/swarm/few");
+    for (std::size_t i = 0; i < classes.size(); ++i) {
+        if (classes[i].kind == FaultKind::crash || classes[i].kind == FaultKind::partition) {
+            on[i] = random.below(100) < classes[i].on_percent;
+        } else {
+            urn.insert(urn.end(), classes[i].on_percent, i);
+        }
+    }
+    for (std::int64_t n = 0; n < count && !urn.empty(); ++n) {
+        // A stream for each, so that a variation can replace one class.
+        broker::Random own = draws.stream(fmt::format("/faults/swarm/few/{}", n));
+        std::size_t const chosen = urn[own.below(urn.size())];
+        on[chosen] = true;
+        std::erase(urn, chosen);
+    }
+    return on;
+}
+
 struct ClassStreams {
     ClassStreams(const Draws& draws, const std::string& at)
         : intensity{draws.stream(at + "/intensity")},
@@ -94,10 +121,11 @@ struct ClassStreams {
           shape{draws.stream(at + "/shape")},
           role{draws.stream(at + "/role")},
           absence{draws.stream(at + "/absence")},
-          work{draws.stream(at + "/work")} {}
+          work{draws.stream(at + "/work")},
+          style{draws.stream(at + "/style")} {}
 
     broker::Random intensity, every, lasts, target, detail, arm, once, members, links, only, shape,
-        role, absence, work;
+        role, absence, work, style;
 };
 
 Target word(TargetKind kind, std::string_view text) {
@@ -351,82 +379,132 @@ void draw_other_topic(ClassStreams& streams, const FaultPhase& phase, const Elem
     }
 }
 
-void draw_class(Draws& draws, const SwarmClass& row, const std::vector<Window>& windows,
-                const FaultPhase& phase, std::vector<Element>& plan) {
+/// Makes `element` wait for a rare probe until `next`, and strike at that broker if it may.
+void aim_at_rare_probe(broker::Random& random, Duration next, const FaultPhase& phase,
+                       Element& element) {
+    Duration const after{random.log_uniform(10'000, 20'000'000)};
+    Trigger trigger{.kind = Trigger::Kind::when,
+                    .event = std::string{rare_probe_event},
+                    .nth = static_cast<std::uint64_t>(random.log_uniform(1, 8)),
+                    .after = after,
+                    .not_before = element.trigger.at,
+                    .not_after = std::min(next, phase.end - after) - Duration{1}};
+    if (trigger.not_after < trigger.not_before) {
+        return;
+    }
+    element.trigger = std::move(trigger);
+    if (element.target.kind == TargetKind::one && !is_administration(element.kind)) {
+        element.target = word(TargetKind::source, "source");
+    }
+}
+
+/// Draws a class of faults that act on single messages, each for a whole window.
+void draw_lasting_class(Draws& draws, const SwarmClass& row, const std::vector<Window>& windows,
+                        const FaultPhase& phase, std::vector<Element>& plan) {
     std::string const at = "/faults/swarm/" + std::string{name_of(row.kind)};
     ClassStreams streams{draws, at};
     Element common;
     common.kind = row.kind;
     common.scripted = false;
+    draw_message_class(streams, row.kind, phase, common);
+    draws.remember(at, row.kind == FaultKind::delay
+                           ? write_duration(common.by.nanoseconds())
+                           : write_probability(common.probability.parts_per_billion));
     std::size_t number = 0;
-    if (row.every == 0) {
-        draw_message_class(streams, row.kind, phase, common);
-        draws.remember(at, row.kind == FaultKind::delay
-                               ? write_duration(common.by.nanoseconds())
-                               : write_probability(common.probability.parts_per_billion));
-        for (const Window& window : windows) {
-            Element element = common;
-            element.id = drawn_id(row.kind, ++number);
-            element.trigger.at = window.begin;
-            element.lasts = window.end - window.begin;
-            draw_links(streams, phase, element);
-            draw_message_kinds(streams, element);
-            plan.push_back(std::move(element));
-        }
-        return;
-    }
-    // The mean gap is log-uniform between half and twice the value in the table of classes.
-    std::int64_t const scale = streams.intensity.log_uniform(50, 200);
-    Duration const mean = tenths(phase.timeout, row.every) * scale / 100;
-    draws.remember(at + "/every", write_duration(mean.nanoseconds()));
-    auto const strike = [&](Duration now) {
+    for (const Window& window : windows) {
         Element element = common;
         element.id = drawn_id(row.kind, ++number);
-        arm_or_place(streams.arm, row.kind, now, element.trigger);
-        draw_details(streams, row, phase, element);
-        draw_members(streams, phase, element, plan);
-        draw_other_topic(streams, phase, element, plan);
-        draw_isolated_leader(streams, phase, element, plan);
+        element.trigger.at = window.begin;
+        element.lasts = window.end - window.begin;
+        draw_links(streams, phase, element);
+        draw_message_kinds(streams, element);
         plan.push_back(std::move(element));
-    };
+    }
+}
+
+/// Draws the start times of a class: at least one.
+std::vector<Duration> draw_times(ClassStreams& streams, Duration mean,
+                                 const std::vector<Window>& windows) {
+    std::vector<Duration> times;
     for (const Window& window : windows) {
         Duration now = window.begin;
-        while (number < drawn_at_most) {
+        while (times.size() < drawn_at_most) {
             now += Duration{1'000'000 +
                             streams.every.exponential(mean.nanoseconds(), mean.nanoseconds() * 10)};
             if (now >= window.end) {
                 break;
             }
-            strike(now);
+            times.push_back(now);
         }
     }
-    if (number == 0) {
+    if (times.empty()) {
+        // In the first half of a window, because the effects take time.
         const Window& window = windows[streams.once.below(windows.size())];
-        // The class must fire at least once: in the first half of a window, because its effects
-        // take time.
         Duration const span = (window.end - window.begin) / 2;
-        strike(window.begin + streams.once.between(Duration{}, span));
+        times.push_back(window.begin + streams.once.between(Duration{}, span));
+    }
+    return times;
+}
+
+void draw_class(Draws& draws, const SwarmClass& row, const SwarmStyle& style,
+                const std::vector<Window>& windows, const FaultPhase& phase,
+                std::vector<Element>& plan) {
+    std::string const at = "/faults/swarm/" + std::string{name_of(row.kind)};
+    ClassStreams streams{draws, at};
+    std::int64_t const pace =
+        style.pace > 100 ? streams.style.log_uniform(100, style.pace) : style.pace;
+    bool const is_aimed = std::cmp_less(streams.style.below(100), style.aimed);
+    // The mean gap is log-uniform between half and twice the value in the table of classes.
+    Duration const mean =
+        tenths(phase.timeout, row.every) * streams.intensity.log_uniform(50, 200) / pace;
+    draws.remember(at + "/every", write_duration(mean.nanoseconds()));
+    std::vector<Duration> const times = draw_times(streams, mean, windows);
+    for (std::size_t i = 0; i < times.size(); ++i) {
+        Element element;
+        element.kind = row.kind;
+        element.scripted = false;
+        element.id = drawn_id(row.kind, i + 1);
+        arm_or_place(streams.arm, row.kind, times[i], element.trigger);
+        draw_details(streams, row, phase, element);
+        if (element.lasts && pace > 100) {
+            element.lasts = *element.lasts * 100 / pace;
+        }
+        draw_members(streams, phase, element, plan);
+        draw_other_topic(streams, phase, element, plan);
+        draw_isolated_leader(streams, phase, element, plan);
+        if (is_aimed) {
+            Duration const next = i + 1 < times.size() ? times[i + 1] : phase.end;
+            aim_at_rare_probe(streams.style, next, phase, element);
+        }
+        plan.push_back(std::move(element));
     }
 }
 
 }  // namespace
 
-void draw_swarm_faults(Draws& draws, const std::vector<RandomFault>& replaced,
-                       const FaultPhase& phase, std::vector<Element>& plan) {
+void draw_swarm_faults(Draws& draws, const SwarmStyle& style,
+                       const std::vector<RandomFault>& replaced, const FaultPhase& phase,
+                       std::vector<Element>& plan) {
     if (phase.end <= Duration{}) {
         return;
     }
     std::vector<Window> const windows = draw_windows(draws, phase);
     std::span<const SwarmClass> const classes = swarm_classes();
-    std::vector<bool> const on = draw_classes(draws);
+    std::vector<bool> const on =
+        style.kinds > 0 ? draw_few_classes(draws, style.kinds) : draw_classes(draws);
     auto const is_replaced = [&](FaultKind kind) {
         return std::any_of(replaced.begin(), replaced.end(),
                            [kind](const RandomFault& fault) { return fault.kind == kind; });
     };
     std::vector<Element> drawn;
     for (std::size_t i = 0; i < classes.size(); ++i) {
-        if (on[i] && !is_replaced(classes[i].kind)) {
-            draw_class(draws, classes[i], windows, phase, drawn);
+        if (!on[i] || is_replaced(classes[i].kind)) {
+            continue;
+        }
+        if (classes[i].every == 0) {
+            draw_lasting_class(draws, classes[i], windows, phase, drawn);
+        } else {
+            draw_class(draws, classes[i], style, windows, phase, drawn);
         }
     }
     if (!phase.groups.empty() && std::ranges::find(on, true) != on.end()) {  // else a control run

@@ -130,6 +130,11 @@ void change_of_voters(Random& random, const FaultPhase& phase, Element& element)
     }
 }
 
+void joint_change(Random& random, const FaultPhase& phase, Element& element) {
+    change_of_voters(random, phase, element);
+    element.any_shape = coin(random);
+}
+
 void requests(Random& random, const FaultPhase&, Element& element) {
     element.requests = static_cast<std::uint32_t>(1 + random.below(6));
 }
@@ -223,7 +228,7 @@ constexpr SwarmClass classes[] = {
     {K::add_learner, 20, 80, 0, 0},
     {K::promote, 30, 80, 0, 0},
     {K::replace_voter, 20, 80, 0, 0, false, reassignment},
-    {K::joint_change, 20, 80, 0, 0, false, change_of_voters},
+    {K::joint_change, 20, 80, 0, 0, false, joint_change},
     {K::delete_records, 50, 40, 0, 0, false, delete_records},
     {K::sync_error, 20, 100, 1, 50, false, sync_error},
     {K::write_error, 20, 100, 1, 50, false, disk_error},

@@ -154,7 +154,7 @@ constexpr Key<Element> argument_rows[] = {
         "drill: what the operator does; group_admin: what the administrator does, from list to "
         "wrong_join, a stranger's requests that the coordinator must refuse; any: drawn")
         .of("any incomplete_copy wrong_flags migration other_flags foreign_directory added_topic "
-            "repair wrong_repair older_copy full_disk list describe delete set_offsets "
+            "repair wrong_repair older_copy full_disk restart list describe delete set_offsets "
             "remove_member wrong_join")
         .or_else("any").read_by(read_action).written_by(write_action),
     key<&Element::destroys>("destroys", boolean,
@@ -177,6 +177,10 @@ constexpr Key<Element> argument_rows[] = {
     key<&Element::then_after>("then_after", duration,
         "changes of voters: time until the client cancels or replaces its reassignment")
         .range(0, hour).or_else("0s").omitted(Omit::if_default),
+    key<&Element::any_shape>("any_shape", boolean,
+        "joint_change: whether each broker draws if it becomes a voter, a learner or no member; "
+        "else the learners and the number of voters stay").or_else("false")
+        .omitted(Omit::if_default),
     key<&Element::asks>("asks", word, "request: what the client sends; any: drawn for each request")
         .of("any api_versions metadata describe_configs create_topics delete_topics "
             "create_partitions list_reassignments cancel_reassignment wrong_reassignment "

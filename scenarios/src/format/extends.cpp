@@ -21,9 +21,9 @@ constexpr std::size_t deepest_chain = 8;
 /// Maximum files of one scenario; limits cases in which many files extend the same bases.
 constexpr std::size_t files_at_most = 64;
 
-constexpr std::array<std::string_view, 10> not_inherited = {
-    "$schema", "format", "name",    "why",    "comment",
-    "covers",  "tags",   "extends", "matrix", "regressions"};
+constexpr std::array<std::string_view, 11> not_inherited = {
+    "$schema", "format",  "name",   "why",         "comment", "covers",
+    "tags",    "extends", "matrix", "regressions", "weight"};
 
 bool merges(const JsonValue& base, const JsonValue& own) {
     return base.is(JsonValue::Kind::object) && own.is(JsonValue::Kind::object) &&

@@ -38,6 +38,17 @@ constexpr Key<FaultSpec> faults_rows[] = {
     key<&FaultSpec::swarm>("swarm", boolean,
         "true: draw the kinds of faults and their intensity; kinds given in random replace the "
         "drawn ones").or_else("false"),
+    key<&FaultSpec::swarm_kinds>("swarm_kinds", integer,
+        "how many kinds a swarm draws besides crash and partition; 0: each kind has its own "
+        "probability, which gives about twenty")
+        .range(0, 50).or_else("0").omitted(Omit::default_from_hash),
+    key<&FaultSpec::swarm_pace>("swarm_pace", integer,
+        "frequency of the faults of a swarm, in percent; above 100, each kind draws its own up to "
+        "this one, and its faults get shorter in proportion")
+        .range(1, 10'000).or_else("100").omitted(Omit::default_from_hash),
+    key<&FaultSpec::swarm_aimed>("swarm_aimed", integer,
+        "percent of the kinds of a swarm whose faults wait for the event rare_probe")
+        .range(0, 100).or_else("0").omitted(Omit::default_from_hash),
     section<&FaultSpec::limits, limit_keys>("limits", "how many brokers may be affected at once")
         .written_last(),
     key<&FaultSpec::heal, &RunConfig::heal>("heal", word,

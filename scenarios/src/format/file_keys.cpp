@@ -132,6 +132,9 @@ constexpr Key<Scenario> file_rows[] = {
     key<&Scenario::covers>("covers", texts,
         "ids of what this scenario tests: T07, FD-06, M34a, R16").omitted(Omit::from_hash),
     key<&Scenario::tags>("tags", texts, "words to select scenarios by").omitted(Omit::from_hash),
+    key<&Scenario::weight>("weight", integer,
+        "share of the further seeds of a campaign; 0: none, unless the campaign names this "
+        "scenario; default: 8 for a swarm, else 1").range(0, 10'000).omitted(Omit::from_hash),
     key<Scenario>("extends", any,
         "scenarios to inherit from: a path relative to this file, a name, or a list of them"),
     section<&Scenario::cluster, cluster_keys>("cluster", "brokers, topics, network, disks, clocks"),

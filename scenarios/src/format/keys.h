@@ -31,6 +31,9 @@ enum class ValueType : std::uint8_t {
     list,
 };
 
+/// The rate "spread": the messages take four fifths of the rest of the run phase.
+inline constexpr std::int64_t spread_rate = 0;
+
 struct KeyRow {
     std::string_view place;
     std::string_view key;

@@ -155,13 +155,13 @@ constexpr std::array<std::string_view, 29> anomalies = {
 // producer gives up a batch after its delivery timeout. step_done: a workload step has passed all
 // its messages to the producers. member_joining, member_assigned, offsets_committed: a member of a
 // group begins to join, has its assignment, or has a commit acknowledged; their broker is the
-// coordinator.
-constexpr std::array<std::string_view, 14> events = {
-    "node_up",         "node_down",        "node_recovered",
-    "fault_started",   "fault_ended",      "step_done",
-    "wal_sync_failed", "response_lost",    "first_reply_after_restart",
-    "producer_retry",  "producer_expired", "member_joining",
-    "member_assigned", "offsets_committed"};
+// coordinator. rare_probe: a broker hits a probe that no broker has hit for half a second.
+constexpr std::array<std::string_view, 15> events = {
+    "node_up",         "node_down",         "node_recovered",
+    "fault_started",   "fault_ended",       "step_done",
+    "wal_sync_failed", "response_lost",     "first_reply_after_restart",
+    "producer_retry",  "producer_expired",  "member_joining",
+    "member_assigned", "offsets_committed", "rare_probe"};
 
 constexpr std::array<std::string_view, 7> of_partitions = {
     "leader_elected",     "leader_stepped_down", "log_truncated",    "raft_committed",

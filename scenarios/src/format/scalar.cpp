@@ -284,10 +284,13 @@ Outcome read_rate(const KeyRow& row, const JsonValue& value) {
     if (!value.is(JsonValue::Kind::string)) {
         return wrong_type(row, value);
     }
+    if (value.text == "spread") {
+        return spread_rate;
+    }
     std::optional<Decimal> const decimal = split_decimal(value.text);
     if (!decimal || decimal->negative || (decimal->rest != "/s" && decimal->rest != "/m")) {
         return wrong("SCN012", fmt::format("{} is not a rate", quote_json(value.text)),
-                     "write \"200/s\" or \"30/m\"");
+                     R"(write "200/s", "30/m" or "spread")");
     }
     // The result is in messages per 1000 s; a rate per minute is rounded down.
     std::optional<std::int64_t> const per = whole(*decimal, 1'000'000);
@@ -441,6 +444,9 @@ std::string write_scalar(const KeyRow& row, std::int64_t value) {
         case ValueType::probability:
             return write_probability(value);
         case ValueType::rate:
+            if (value == spread_rate) {
+                return quote_json("spread");
+            }
             return value % 1'000 == 0 ? fmt::format("\"{}/s\"", value / 1'000)
                                       : fmt::format("\"{}.{:03}/s\"", value / 1'000, value % 1'000);
         case ValueType::word: {

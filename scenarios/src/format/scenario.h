@@ -82,9 +82,9 @@ struct StepSpec {
     std::optional<Duration> at;   // from the start of the run phase
     std::optional<Trigger> when;  // instead of `at`: starts on an event
     Distribution messages = Distribution::fixed(1);
-    std::int64_t rate_mhz = 0;      // messages per 1000 s; 0: the rate of the workload
-    std::optional<Target> via;      // the broker contacted first
-    std::vector<DrawnField> drawn;  // fields of the trigger that are distributions
+    std::optional<std::int64_t> rate_mhz;  // per 1000 s; none: the rate of the workload
+    std::optional<Target> via;             // the broker contacted first
+    std::vector<DrawnField> drawn;         // fields of the trigger that are distributions
 };
 
 /// The content of message values after their id.
@@ -258,6 +258,9 @@ struct FaultSpec {
     /// Whether each seed draws its own fault kinds and intensities, except for the kinds in
     /// `random`.
     bool swarm = false;
+    Distribution swarm_kinds = Distribution::fixed(0);  // 0: each kind has its own probability
+    Distribution swarm_pace = Distribution::fixed(100);
+    Distribution swarm_aimed = Distribution::fixed(0);
     std::vector<RandomFault> random;
     Distribution heal = Distribution::fixed(0);  // HealMode
     FaultLimits limits;
@@ -311,7 +314,8 @@ struct Scenario {
     std::string why;
     std::vector<std::string> tags;
     std::vector<std::string> covers;
-    std::string path;  // the file that the scenario was read from
+    std::optional<std::uint64_t> weight;  // in a campaign; none: the default
+    std::string path;                     // the file that the scenario was read from
     ClusterSpec cluster;
     WorkloadSpec workload;
     TuningSpec tuning;

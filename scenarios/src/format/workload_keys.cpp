@@ -75,7 +75,8 @@ constexpr Key<WorkloadSpec> workload_rows[] = {
     key<&WorkloadSpec::messages>("messages", integer, "messages of all producers together")
         .range(1, 10'000'000).or_else("100"),
     key<&WorkloadSpec::rate_mhz>("rate", rate,
-        "messages per second or minute, of all producers together")
+        "messages per second or minute, of all producers together; spread: the rate at which the "
+        "messages take four fifths of the run phase")
         .range(1, 10'000'000'000).or_else("100/s"),
     key<&WorkloadSpec::payload, &RunConfig::payload>("payload", size,
         "size of a message value, drawn per message; a value has at least its 20B of identity")
@@ -227,7 +228,7 @@ constexpr Key<StepSpec> step_rows[] = {
         .range(1, 10'000'000).or_else("1"),
     key<&StepSpec::rate_mhz>("rate", rate,
         "messages per second or minute; default: the rate of the workload")
-        .range(1, 10'000'000'000).omitted(Omit::if_below_range),
+        .range(1, 10'000'000'000),
     key<&StepSpec::via, &StepConfig::via>("via", target, "the broker that producers contact first"),
 };
 // clang-format on

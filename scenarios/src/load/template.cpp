@@ -17,7 +17,7 @@ namespace {
 /// that.
 bool sends_for_over_a_second(const WorkloadSpec& workload) {
     constexpr std::int64_t milli = 1000;
-    return workload.steps.empty() &&
+    return workload.steps.empty() && workload.rate_mhz.smallest() != spread_rate &&
            (workload.messages.smallest() - 1) * milli > workload.rate_mhz.largest();
 }
 

@@ -394,6 +394,23 @@ TEST_CASE("words: an ordinary election does not complete an abandoned transfer",
     }
 }
 
+TEST_CASE("words: rare_probe passes over steady work, and fires at an election", "[sim]") {
+    Scenario const scenario = scenario_of(
+        {"",
+         R"j("when": {"event": "rare_probe", "not_before": "1900ms"}, "do": "pause",
+             "target": "n1", "for": "10ms")j",
+         R"j({"id": "cut", "at": "2s", "do": "partition", "topology": "leader", "for": "1s"},)j",
+         R"j(, "workload": {"messages": 700, "rate": "100/s", "payload": "20B", "consumers": 0},
+             "tuning": {"wal.segment_bytes": "1MiB"})j"});
+    int at_election = 0;
+    for (std::uint64_t seed = 0; seed < 10; ++seed) {
+        RunResult const run = run_once(scenario, seed);
+        Duration const later = line_of_it(run).fired_at - run.faults.front().fired_at;
+        at_election += later > Duration{} && later < Duration{500'000'000} ? 1 : 0;
+    }
+    CHECK(at_election >= 5);
+}
+
 TEST_CASE("words: a fault that waits in vain had no target", "[sim]") {
     RunResult const run = run_once(scenario_of({"", R"("at": "1s", "do": "promote")"}), 1);
     CHECK(line_of_it(run).fate == ElementFate::no_target);
