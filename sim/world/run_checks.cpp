@@ -182,8 +182,9 @@ void RunChecks::check_beliefs(std::uint32_t node, const broker::Node& state, con
         if (replica != nullptr) {
             beliefs_.on_step(node, *replica);
         }
-        if (replica != nullptr && step.began_in != broker::NodeState::syncing) {
-            // A stopping broker postpones a deletion, and its leader still acts on replies.
+        // A deleted replica gets input until its removal begins, which a stopping broker postpones.
+        if (replica != nullptr && step.began_in != broker::NodeState::syncing &&
+            std::ranges::count(state.stepped(), *partition) > 0) {
             if (replica->leads()) {
                 leaders_.on_delivered(node, *replica, datagram->bytes, clock_.monotonic);
             } else if (replica->serving() && !replica->deleted()) {
