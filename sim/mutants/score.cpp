@@ -35,7 +35,7 @@ std::string detector_of(const reports::SeedResult& result) {
         return result.signature.find(kind) != std::string::npos;
     };
     bool const hung = result.violated.front() == "L5" && !is("L5/repeats") && !is("L5/singles") &&
-                      !is("L5/bytes");
+                      !is("L5/bytes") && !is("L5/reread");
     return hung ? "HANG" : result.violated.front();
 }
 
