@@ -26,10 +26,11 @@ LIMIT = 1.05
 MEMORY_LIMIT = 1.15  # resident memory depends on the size of the pages
 FEW, MANY = 1, 4  # seeds: the difference is free of the start of the program
 SEED_MIB_MAX = 256
-# Seeds of nightly-swarm that have exceeded it, by what took the memory.
-HEAVY_SEEDS = {"images of disks": ("nightly-swarm", "0x792ccc0b253e6ba2"),
-               "retries": ("nightly-swarm", "0x7cb90d7e3a2c44bf"),
-               "segments without a header": ("nightly-swarm", "0xc9604b8490a9f2a1"),
+# Seeds that have exceeded it, by what took the memory.
+HEAVY = "tests/bench/heavy-seeds.json"
+HEAVY_SEEDS = {"images of disks": (HEAVY, "0x792ccc0b253e6ba2"),
+               "retries": (HEAVY, "0x7cb90d7e3a2c44bf"),
+               "segments without a header": (HEAVY, "0xc9604b8490a9f2a1"),
                "cut writes in large segments": ("extreme-swarm", "0x1e490f4bb956bdb4")}
 
 # Runs in which something recurs that could visit the whole past each time.
