@@ -24,10 +24,12 @@ unset "${!BROKERSIM_@}"  # they are options of `run`
 # without optimisation and with sanitizers takes sixty times as long.
 logs=$library/enumerate
 if [ "$what" = environments ]; then
-    scenarios=("swarm/quick-swarm 20" "swarm/nightly-swarm 5" "bench/standard 5")
+    scenarios=("swarm/quick-swarm 20" "swarm/nightly-swarm 5" "swarm/focus-swarm 10"
+        "bench/standard 5")
     enumerated=("none $logs/small-log-cut-and-rolled" "shaped $logs/small-log-behind-a-base")
 else
-    scenarios=("swarm/quick-swarm 10" "swarm/nightly-swarm 2" "bench/standard 2")
+    scenarios=("swarm/quick-swarm 10" "swarm/nightly-swarm 2" "swarm/focus-swarm 5"
+        "bench/standard 2")
     enumerated=("none $logs/small-log-behind-a-base" "shaped $here/two-records")
 fi
 
