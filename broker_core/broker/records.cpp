@@ -117,7 +117,7 @@ void Records::raise_log_start(const raft::Raft& raft, Offset start) {
     for (LogIndex index = offsets_.index_of(log_start_); index < first; ++index) {
         const raft::Entry& entry = raft.log().at(index);
         retained_bytes_ -= entry.control ? 0 : std::min(retained_bytes_, entry.size_bytes());
-        deleted_bytes_ += entry.size_bytes();
+        deleted_bytes_ += entry.control ? 0 : entry.size_bytes();
     }
     log_start_ = start;
     env_.probes.reached(Probe::log_start_applied);
@@ -188,7 +188,7 @@ Bytes Records::compact(const raft::Log& log, LogIndex last) {
         const raft::Entry& entry = log.at(index);
         fold_producers(base_.producers, entry, index, base_.next);
         base_.next = offsets_.end_of(index);
-        deleted_bytes_ -= std::min(deleted_bytes_, entry.size_bytes());
+        deleted_bytes_ -= entry.control ? 0 : std::min(deleted_bytes_, entry.size_bytes());
         if (entry.control && raft::control_kind(entry.payload) == raft::ControlKind::log_start) {
             Offset const start = *decode_log_start(entry.payload);
             base_.log_start = std::max(base_.log_start, start);

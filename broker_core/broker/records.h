@@ -44,7 +44,7 @@ public:
     }
     /// The size of the committed batches from log_start() on. Retention by size limits it.
     [[nodiscard]] std::uint64_t retained_bytes() const { return retained_bytes_; }
-    /// The size of the entries that the log still holds before log_start().
+    /// The size of the batches that the log still holds before log_start().
     [[nodiscard]] std::uint64_t deleted_bytes() const { return deleted_bytes_; }
     /// The first entry that deletes the partition, committed or not.
     [[nodiscard]] const std::optional<LogIndex>& deletion() const { return deletion_; }

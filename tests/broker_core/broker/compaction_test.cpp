@@ -81,8 +81,28 @@ TEST_CASE("compaction: a large snapshot waits for as many deleted bytes", "[brok
         delete_all();
     }
 
-    CHECK(deleted > wanted * 3 / 4);  // control entries count, too
+    CHECK(deleted >= wanted);
     CHECK(deleted < wanted + batch.size());
+}
+
+TEST_CASE("compaction: control entries do not change the count of deleted bytes", "[broker]") {
+    Tuning tuning = test::immediate_groups();
+    tuning.raft.snapshot_threshold = 1;
+    tuning.raft.trailing = 2;
+    tuning.raft.snapshot_ratio = 0;
+    ClusterBench bench{1, tuning};
+    bench.elect(1);
+    const raft::Log& log = bench.replica().raft().log();
+    for (int round = 0; round < 3; ++round) {
+        bench.produce(batch_of(1));
+        bench.settle();
+        bench.step(1, AdminRequested{1, PartitionId{0}, DeleteRecords{Offset{-1}}});
+        bench.settle();
+
+        // The trailing entries are the last batch and its deletion.
+        CHECK(log.last_index() == log.start() + 2);
+        CHECK(bench.replica().records().deleted_bytes() == batch_of(1).size());
+    }
 }
 
 TEST_CASE("compaction: a snapshot that falls short of the log start is followed by another",
