@@ -118,6 +118,18 @@ bool shows_generation(const GroupCall& call, const protocol::JoinGroupResponse& 
            (!leads || std::ranges::all_of(group.members, is_listed));
 }
 
+/// The group with its member `id` as the request left it. The step that answers a JoinGroup may
+/// also begin a rebalance, and then no view has both that member and the generation of the answer.
+GroupView with_joiner(GroupView group, const GroupCall& call, std::string_view id) {
+    const MemberView* const joined = call.views_at_arrival().back()->group(call.group()).find(id);
+    auto const member = std::ranges::find(group.members, id, &MemberView::id);
+    if (joined != nullptr && member != group.members.end() &&
+        member->client != call.header.client_id) {
+        *member = *joined;
+    }
+    return group;
+}
+
 bool describes(const protocol::DescribedGroup& described, const GroupView& group,
                std::int16_t version) {
     constexpr std::int16_t version_of_instances = 4;
@@ -154,7 +166,7 @@ std::string wrong_in(const GroupCall& call, const protocol::JoinGroupResponse& r
         return in_some(call.views, join.group, refuses) ? "" : unexplained(error);
     }
     auto const is_shown = [&](const GroupView& group) {
-        return shows_generation(call, response, group);
+        return shows_generation(call, response, with_joiner(group, call, response.member));
     };
     return in_some(call.views, join.group, is_shown)
                ? ""
