@@ -26,7 +26,7 @@ Recorder::Recorder(std::uint64_t run_id, const broker::Topics& topics, std::uint
 }
 
 void Recorder::declare_loss(std::int64_t time, std::uint32_t partition, std::string_view reason) {
-    losses_[partition] = {losses(partition) + 1, reason};
+    losses_[partition] = {losses(partition) + 1, std::string{reason}};
     repeat_loss(time, partition);
 }
 

@@ -35,7 +35,7 @@ public:
     [[nodiscard]] reports::ProcessId poller(std::uint32_t client, std::uint32_t partition) const {
         return pollers_[client * keys_.size() + partition];
     }
-    /// Tells the judge that records of the partition may be lost legally. reason: a literal.
+    /// Tells the judge that records of the partition may be lost legally.
     void declare_loss(std::int64_t time, std::uint32_t partition, std::string_view reason);
     /// Counts the calls of declare_loss().
     [[nodiscard]] std::uint64_t losses(std::uint32_t partition) const {
@@ -59,7 +59,7 @@ public:
 private:
     struct Losses {
         std::uint64_t count = 0;
-        std::string_view reason;
+        std::string reason;
     };
 
     std::uint64_t run_id_;

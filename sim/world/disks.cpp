@@ -247,8 +247,7 @@ void Disks::exceed_budget(const Host& host, DamageClass damage, std::string_view
     losses_.note_excess({setting_.now(), reason}, damage != DamageClass::detectable);
     for (const broker::PartitionInfo& info : setting_.topics.partitions()) {
         if (cluster_.may_hold(host.index(), info.id.value())) {
-            setting_.recorder.history().budget_exceeded(
-                setting_.now_ns(), setting_.recorder.key(info.id.value()), reason);
+            setting_.recorder.declare_loss(setting_.now_ns(), info.id.value(), reason);
         }
         if (damage != DamageClass::detectable) {
             // A disk that reverts may forget that the partition was deleted, so let its log

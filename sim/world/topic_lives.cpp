@@ -302,8 +302,7 @@ void TopicLives::note_revival(const Host& host, PartitionId partition) {
     if (!std::exchange(partitions_[partition.value()].was_forced, true)) {
         checks_.losses().note_excess({setting_.now(), reason}, false);
     }
-    setting_.recorder.history().budget_exceeded(setting_.now_ns(),
-                                                setting_.recorder.key(partition.value()), reason);
+    setting_.recorder.declare_loss(setting_.now_ns(), partition.value(), reason);
 }
 
 void TopicLives::repeat_requests() {
