@@ -152,6 +152,15 @@ bool may_move_replicas(FaultKind kind) {
            kind == FaultKind::replace_voter || kind == FaultKind::joint_change;
 }
 
+std::string_view meaning_of(FaultKind kind) {
+    constexpr std::array meanings = {
+#define BROKERSIM_FAULT_MEANING(name, group, text) std::string_view{text},
+        BROKERSIM_FAULT_KINDS(BROKERSIM_FAULT_MEANING)
+#undef BROKERSIM_FAULT_MEANING
+    };
+    return meanings[static_cast<std::size_t>(kind)];
+}
+
 std::optional<FaultKind> fault_kind_named(std::string_view name) {
     auto const found = std::find(fault_kind_names.begin(), fault_kind_names.end(), name);
     if (found == fault_kind_names.end()) {

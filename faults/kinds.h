@@ -62,6 +62,9 @@ std::string_view needed_argument(FaultKind kind);
 /// Whether it can add a broker to a partition that was not a replica when the topic was created.
 bool may_move_replicas(FaultKind kind);
 
+/// "no space left: operations that need more space fail".
+std::string_view meaning_of(FaultKind kind);
+
 std::optional<FaultKind> fault_kind_named(std::string_view name);
 
 /// Whether `list`, words separated by blanks, contains `word`.

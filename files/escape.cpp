@@ -97,7 +97,7 @@ std::string escape_markdown(std::string_view text) {
         } else if (c == '&') {
             out += "&amp;";
         } else {
-            if (std::string_view{"\\`*_{}[]()#+!|>~@"}.find(c) != std::string_view::npos) {
+            if (std::string_view{"\\`*_{}[]#+!|>~@"}.find(c) != std::string_view::npos) {
                 out += '\\';
             }
             if (static_cast<unsigned char>(c) >= 0x20) {

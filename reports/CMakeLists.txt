@@ -1,4 +1,5 @@
 # One library per folder, in the order of dependencies (tests/house/includes.py).
+add_subdirectory(terms)
 add_subdirectory(history)
 add_subdirectory(judge)
 add_subdirectory(import)

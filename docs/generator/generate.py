@@ -15,7 +15,8 @@ sys.path.append(str(ROOT / "packaging"))
 from command_pages import commands_page, exit_codes_page  # noqa: E402
 from failing_run import failing_run  # noqa: E402
 from help_text import read_help  # noqa: E402
-from scenario_pages import faults_page, keys_page, knobs_page, read_tables  # noqa: E402
+from scenario_pages import (  # noqa: E402
+    events_page, faults_page, keys_page, knobs_page, read_tables, with_rule_sentences)
 
 COMMAND = "cmake --build --preset release --target docs"
 NOTICE = f"<!-- Generated from the code. To update: {COMMAND} -->"
@@ -27,9 +28,11 @@ def reference_pages(build: pathlib.Path) -> dict[str, str]:
     tables = read_tables(build / "docs/generator/reference_tables")
     pages = {"commands": commands_page(programs), "exit-codes": exit_codes_page(programs),
              "scenario-keys": keys_page(tables), "knobs": knobs_page(tables),
-             "faults": faults_page(tables)}
+             "faults": faults_page(tables), "events": events_page(tables)}
+    rules = "docs/reference/rules.md"
     return {f"docs/reference/{name}.md": "\n\n".join([NOTICE, *paragraphs]) + "\n"
-            for name, paragraphs in pages.items()}
+            for name, paragraphs in pages.items()} | {
+                rules: with_rule_sentences((ROOT / rules).read_text(), tables)}
 
 
 def picture(build: pathlib.Path) -> dict[str, str]:

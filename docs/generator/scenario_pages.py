@@ -1,7 +1,8 @@
-"""scenario-keys.md, knobs.md and faults.md, from the output of tables.cpp."""
+"""scenario-keys.md, knobs.md, faults.md, events.md and the rules' sentences, from tables.cpp."""
 
 import json
 import pathlib
+import re
 import subprocess
 from collections.abc import Iterator
 from typing import Any
@@ -27,7 +28,7 @@ PLACES = {
     "tuning": "Besides `swarm`, this object takes the [knobs](knobs.md).",
     "faults.script[]": "`do` names one of the [fault kinds](faults.md).",
     "when": "The trigger of a fault in `faults.script`, or of a burst in `workload.steps`. "
-            "`brokersim scenario doc event` lists the events.",
+            "`event` names one of the [events and probes](events.md).",
     "arm": "The trigger of a fault in `faults.script` that waits for work in flight.",
     "args": "The arguments of a fault. [Each kind](faults.md) accepts only some of them.",
     "faults.random.KIND": "`faults.random` has one such object for each [kind](faults.md) that is "
@@ -75,6 +76,12 @@ The tables give the keys that each kind accepts besides its
   in `args`. An argument in bold is required.
 - *random*: the key that says how often the kind strikes in `faults.random`: `every`, or a
   `probability` per message. A kind without one works only in `faults.script`."""
+
+EVENTS = """# Events and probes
+
+A *probe* is a named counter that proves that the broker got into a situation. A scenario can
+require one in `expect.reaches` or `expect.sometimes`. The trigger `when` of a fault waits for a
+probe or for an event of the simulation."""
 
 
 def read_tables(program: pathlib.Path) -> Tables:
@@ -189,3 +196,21 @@ def faults_page(tables: Tables) -> Iterator[str]:
         if kinds[0]["damage"]:
             yield "These kinds corrupt or lose data, so the fault budget limits them."
         yield table(["kind", "effect", "target", "keys", "random"], map(fault_row, kinds))
+
+
+def events_page(tables: Tables) -> Iterator[str]:
+    yield EVENTS
+    for name in ("events", "probes"):
+        yield f"## {name.capitalize()}"
+        yield table(["name", "meaning"],
+                    ([f"`{row['name']}`", prose(row["text"])] for row in tables[name]))
+
+
+def with_rule_sentences(page: str, tables: Tables) -> str:
+    """The page, whose tables have a row for each rule, with the sentences that failures print."""
+    for rule in tables["rules"]:
+        row = re.search(rf"^(?:\| \d+ )?\| \[?{rule['id']}(?:\]\S*)? \| ([^|]*) \|", page, re.M)
+        if row is None:
+            raise ValueError(f"rules.md has no row for {rule['id']}")
+        page = page[:row.start(1)] + rule["sentence"] + page[row.end(1):]
+    return page

@@ -1,8 +1,10 @@
 // Prints the tables of scenario keys, knobs, fault kinds, properties and diagnostics as one JSON
 // object, from which generate.py writes the reference.
+#include "broker_core/base/probes.h"
 #include "broker_core/posix/daemon.h"
 #include "broker_core/posix/machine_tuning.h"
 #include "faults/kinds.h"
+#include "reports/terms/rules.h"
 #include "scenarios/src/draw/swarm_classes.h"
 #include "scenarios/src/format/keys.h"
 #include "scenarios/src/format/knobs.h"
@@ -124,6 +126,15 @@ json all_tables() {
     for (const PropertyRow& row : property_table()) {
         tables["properties"].push_back(
             {{"name", row.name}, {"text", row.text}, {"ids", row.ids}, {"liveness", row.liveness}});
+    }
+    for (const reports::RuleRow& row : reports::rule_table()) {
+        tables["rules"].push_back({{"id", row.id}, {"sentence", row.sentence}});
+    }
+    for (std::string_view const name : world_events()) {
+        tables["events"].push_back({{"name", name}, {"text", meaning_of_event(name)}});
+    }
+    for (std::string_view const name : broker::probe_names) {
+        tables["probes"].push_back({{"name", name}, {"text", meaning_of_event(name)}});
     }
     for (const CodeRow& row : code_table()) {
         tables["diagnostics"].push_back({{"code", row.code}, {"title", row.title}});

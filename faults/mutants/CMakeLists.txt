@@ -46,6 +46,7 @@ function(brokersim_planted_unit source result)
         VERBATIM)
     add_library(${unit} OBJECT EXCLUDE_FROM_ALL ${unit}.cpp)
     set_target_properties(${unit} PROPERTIES UNITY_BUILD OFF)
+    set_property(GLOBAL APPEND PROPERTY BROKERSIM_PLANTED_UNITS ${unit})
     # Removed code often leaves something unused.
     target_compile_options(${unit} PRIVATE -w ${brokersim_reports_code})
     target_link_libraries(${unit} PRIVATE broker::server)

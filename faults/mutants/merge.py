@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Merges planted bugs into one copy of their sources, so that the compiler reads these only once.
 
-Each function that a patch changes gets the patched body as a branch before its own. planted_name()
+Each function that a patch changes gets the patched body as a branch before its own. is_planted()
 selects the branch when the program starts (mutation testing calls this a schema).
 A patch may therefore change the bodies of functions only.
 
@@ -19,12 +19,10 @@ import sys
 FUNCTION_END = re.compile(r"( *)\}")
 PLANTED_NAME = """#include "sim/planted/planted_name.h"
 #include <string_view>
-const char* brokersim::merged_bugs() {
+[[gnu::weak]] const char* brokersim::merged_bugs() {
     return "NAMES";
 }
-static bool is_planted(std::string_view name) {
-    return name == brokersim::planted_name();
-}
+using brokersim::is_planted;
 """
 NAME_IN_ENVIRONMENT = """#include <cstdlib>
 #include <string_view>

@@ -12,19 +12,19 @@
 namespace brokersim::reports {
 namespace {
 
-constexpr std::size_t probes_max = 4;
+constexpr std::size_t probes_max = 2;
 
 std::string_view event_kind_words(std::string_view during) {
     return during == "disk"       ? "handled a disk completion"
-           : during == "datagram" ? "handled a datagram"
+           : during == "datagram" ? "handled a message from another broker"
            : during == "request"  ? "handled a request"
            : during == "timer"    ? "handled a timer"
                                   : "made a step";
 }
 
 /// The probes that the broker reached in one event, starting with those hit least often in the run.
-std::vector<std::string_view> probes_at(const Timeline& timeline, std::uint32_t node,
-                                        std::uint64_t event) {
+std::vector<std::string> probes_at(const Timeline& timeline, std::uint32_t node,
+                                   std::uint64_t event) {
     std::array<std::uint64_t, broker::probe_count> steps{};
     if (timeline.excerpt) {
         std::ranges::copy(timeline.excerpt->omitted_hits, steps.begin());
@@ -39,9 +39,10 @@ std::vector<std::string_view> probes_at(const Timeline& timeline, std::uint32_t 
     }
     std::stable_sort(reached.begin(), reached.end(),
                      [&](std::uint32_t a, std::uint32_t b) { return steps[a] < steps[b]; });
-    std::vector<std::string_view> names;
+    std::vector<std::string> names;
     for (std::size_t i = 0; i < std::min(reached.size(), probes_max); ++i) {
-        names.push_back(broker::probe_names[reached[i]]);
+        names.push_back(fmt::format("{} ({})", broker::probe_names[reached[i]],
+                                    broker::probe_meanings[reached[i]]));
     }
     return names;
 }
@@ -58,7 +59,7 @@ std::string step_words(const Timeline& timeline, const Failure& failure) {
     if (last == timeline.probe_hits.rend()) {
         return text;
     }
-    std::vector<std::string_view> const names = probes_at(timeline, failure.node, last->event);
+    std::vector<std::string> const names = probes_at(timeline, failure.node, last->event);
     return text + (last->event == failure.event
                        ? fmt::format(" and reached {}", fmt::join(names, ", "))
                        : fmt::format(", having reached {} at event {}", fmt::join(names, ", "),
@@ -86,7 +87,10 @@ std::string fault_words(const Timeline& timeline, std::uint64_t event, std::int6
 std::string circumstances(const Timeline& timeline, const Failure& failure, std::uint64_t event,
                           std::int64_t time_ns) {
     std::string const step = step_words(timeline, failure);
-    std::string const fault = fault_words(timeline, event, time_ns);
+    // A cluster often stalls long before its last fault: see NeededFaults.
+    bool const has_stalled =
+        failure.stuck_event > 0 || failure.exhibit.kind == Exhibit::Kind::replicas;
+    std::string const fault = has_stalled ? "" : fault_words(timeline, event, time_ns);
     return step + (step.empty() || fault.empty() ? "" : "; ") + fault;
 }
 

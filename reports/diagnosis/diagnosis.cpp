@@ -392,6 +392,7 @@ Diagnosis diagnose_group(const Timeline& timeline, const Failure& failure, Group
                       : focus.is_about_offsets  ? "offsets"
                                                 : "membership";
     diagnosis.group = std::move(focus);
+    diagnosis.exhibit = failure.exhibit;
     find_context(timeline, diagnosis);
     diagnosis.signature = signature_of(diagnosis, failure);
     diagnosis.circumstances = circumstances(timeline, failure, diagnosis.event, diagnosis.time_ns);
@@ -454,6 +455,10 @@ Diagnosis diagnose(const Timeline& timeline, const Failure& failure, const Judge
     } else if (failure.event == 0 && !diagnosis.messages.empty()) {
         locate_silent_loss(timeline, failure, diagnosis);
     }
+    diagnosis.exhibit = failure.exhibit;
+    if (failure.exhibit.kind == Exhibit::Kind::answer) {
+        diagnosis.bystanders = true;  // the exhibit tells what went wrong, and no produce does
+    }
     if (!diagnosis.messages.empty()) {
         std::uint32_t const first = diagnosis.messages.front();
         diagnosis.is_harmless_to_clients =
@@ -463,6 +468,24 @@ Diagnosis diagnose(const Timeline& timeline, const Failure& failure, const Judge
     }
     diagnosis.circumstances = circumstances(timeline, failure, diagnosis.event, diagnosis.time_ns);
     return diagnosis;
+}
+
+std::string needed_text(const NeededFaults& needed, std::string_view indent) {
+    constexpr std::size_t listed_max = 5;
+    std::size_t const count = needed.sentences.size();
+    if (count == 0) {
+        return fmt::format("{}it needs no fault\n", indent);
+    }
+    std::string const share = needed.planned == 1
+                                  ? "the run's only fault"
+                                  : fmt::format("{} of the run's {} faults", count, needed.planned);
+    std::string text =
+        fmt::format("{}it needs {}{}{}\n", indent, needed.is_minimal ? "" : "at most ", share,
+                    count > listed_max ? "; the command shrink finds fewer" : ":");
+    for (std::size_t i = 0; i < count && count <= listed_max; ++i) {
+        text += fmt::format("{}  {}\n", indent, needed.sentences[i]);
+    }
+    return text;
 }
 
 void leave_out_fault(Diagnosis& diagnosis, const Failure& failure) {

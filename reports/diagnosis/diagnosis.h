@@ -24,6 +24,7 @@
 
 #include "reports/diagnosis/timeline.h"
 #include "reports/judge/finding.h"
+#include "reports/terms/exhibit.h"
 
 #include <cstdint>
 #include <optional>
@@ -53,6 +54,15 @@ struct Failure {
     std::uint64_t stuck_event = 0;  // the event in which the settle phase gave up
     std::int64_t stuck_ns = 0;
     std::string text{};  // the sentence of the violation or of the standstill
+    Exhibit exhibit{};
+};
+
+/// The faults without which a stalled run does not fail.
+struct NeededFaults {
+    std::size_t planned = 0;               // all faults of the run
+    bool is_minimal = false;               // false: the search ran out of events, so fewer may do
+    std::vector<std::string> sentences{};  // in the order of time
+    std::uint64_t last_event = 0;          // in which the last of them began; 0: there is none
 };
 
 /// The part of a consumer group's steps that a failure or a note is about.
@@ -92,7 +102,12 @@ struct Diagnosis {
     bool is_acked_implicitly = false;
     /// Set if the failure is about a consumer group. `messages` is then empty.
     std::optional<GroupFocus> group{};
+    Exhibit exhibit{};
+    std::optional<NeededFaults> needed{};  // only on request
 };
+
+/// "needs 1 of 14 faults:", and a line for each. Every line begins with `indent`.
+std::string needed_text(const NeededFaults& needed, std::string_view indent);
 
 /// Removes the fault from the signature, for a failure that also occurs without faults of that
 /// kind.

@@ -25,6 +25,27 @@ std::string place(const Rung& rung, const TracedMessage& message) {
                           : fmt::format("n{}/{}", rung.node, rung.incarnation);
 }
 
+/// The setting of the message's producer, and what a success promises under it.
+std::string_view acks_words(const Timeline& timeline, std::uint32_t message) {
+    auto const known = timeline.producer_acks.find(timeline.messages[message].producer);
+    switch (known == timeline.producer_acks.end() ? Acks::unset : known->second) {
+        case Acks::zero:
+            return "  sent with acks=0: the producer expects no answer\n";
+        case Acks::one:
+            return "  sent with acks=1: success promises only the leader's copy\n";
+        case Acks::all:
+            return "  sent with acks=all: success promises that a quorum stores it\n";
+        case Acks::unset:
+            break;
+    }
+    return "";
+}
+
+bool has_acks_one(const Timeline& timeline, std::uint32_t message) {
+    auto const known = timeline.producer_acks.find(timeline.messages[message].producer);
+    return known != timeline.producer_acks.end() && known->second == Acks::one;
+}
+
 void line(std::string& text, const Rung& rung, const TracedMessage& message,
           std::string_view words) {
     broker::append_text(text, "  {:>8}  {:>12}  {:<11} {:<10} {}\n", rung.event,
@@ -97,8 +118,10 @@ void rung_lines(std::string& text, const Timeline& timeline, const Ladder& ladde
             rung.event == first_ack->event) {
             missing(Step::appended, 1, rung.event, false);
             missing(Step::written, 1, rung.event, false);
-            missing(Step::synced, quorum, rung.event, false);
-            missing(Step::committed, 1, rung.event, false);
+            if (!has_acks_one(timeline, ladder.message)) {
+                missing(Step::synced, quorum, rung.event, false);
+                missing(Step::committed, 1, rung.event, false);
+            }
         }
         line(text, rung, message, words_of(rung));
     }
@@ -266,6 +289,7 @@ std::string ladder_text(const Timeline& timeline, std::uint32_t message) {
     Ladder const ladder = build_ladder(timeline, message);
     std::string text = fmt::format("message {}   (id {})\n", timeline.message_text(message),
                                    timeline.message_id(message));
+    text += acks_words(timeline, message);
     broker::append_text(text, "  {:>8}  {:>12}  {:<11} {:<10}\n", "event", "time", "where",
                         "station");
     if (ladder.copies.size() > 1) {
@@ -302,7 +326,8 @@ std::string cause_sentence(const Timeline& timeline, const Diagnosis& diagnosis)
                            storage_text(timeline, ladder, diagnosis.event));
     } else if (first_ack != nullptr) {
         text =
-            fmt::format("n{} sent success at event {}; by then the message was {}", first_ack->node,
+            fmt::format("n{} sent success{} at event {}; by then the message was {}",
+                        first_ack->node, has_acks_one(timeline, ladder.message) ? " (acks=1)" : "",
                         first_ack->event, storage_text(timeline, ladder, first_ack->event));
     } else if (const Rung* const furthest = furthest_station(ladder)) {
         text = fmt::format(
@@ -387,13 +412,17 @@ std::string explain_text(const Timeline& timeline, const Diagnosis& diagnosis) {
     if (!diagnosis.circumstances.empty()) {
         text += "circumstances: " + diagnosis.circumstances + "\n";
     }
+    text += exhibit_text(diagnosis.exhibit, "");
+    text += diagnosis.needed ? needed_text(*diagnosis.needed, "") : "";
     if (diagnosis.group) {
         return text + "\n" + group_story(timeline, *diagnosis.group);
     }
     std::size_t rest = 0;
     std::uint64_t from = diagnosis.event;
     std::uint64_t to = diagnosis.event;
-    for (const auto& [ladder, stations, others] : stories_of(timeline, diagnosis.messages, rest)) {
+    std::vector<std::uint32_t> const affected =
+        diagnosis.bystanders ? std::vector<std::uint32_t>{} : diagnosis.messages;
+    for (const auto& [ladder, stations, others] : stories_of(timeline, affected, rest)) {
         text += "\n" + ladder_text(timeline, ladder.message);
         if (others > 0) {
             broker::append_text(text, "and {} more {} with the same stations\n", others,
@@ -412,8 +441,8 @@ std::string explain_text(const Timeline& timeline, const Diagnosis& diagnosis) {
     if (rest > 0) {
         broker::append_text(text, "and {} more {}\n", rest, rest == 1 ? "message" : "messages");
     }
-    if (diagnosis.messages.empty()) {
-        text += "no single message is affected\n";
+    if (affected.empty()) {
+        text += diagnosis.exhibit.rows.empty() ? "no single message is affected\n" : "";
         from = 0;
     }
     text += "\n";

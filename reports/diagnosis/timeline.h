@@ -8,6 +8,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -258,7 +259,8 @@ struct Timeline {
     std::vector<ProbeHit> probe_hits;  // ascending by event
     std::optional<Excerpt> excerpt;    // none: the whole run
     std::vector<GroupClient> group_clients{};
-    std::vector<GroupStep> group_steps{};  // ascending by event and op; an excerpt has all
+    std::vector<GroupStep> group_steps{};           // ascending by event and op; an excerpt has all
+    std::map<std::uint32_t, Acks> producer_acks{};  // by TracedMessage::producer
 
     [[nodiscard]] std::optional<std::uint32_t> find(std::uint32_t producer,
                                                     std::uint32_t sequence) const;

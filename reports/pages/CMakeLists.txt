@@ -1,5 +1,6 @@
 brokersim_library(brokersim_pages brokersim::pages NOT_IN_RUNS
-    SOURCES campaign_page.cpp jepsen.cpp junit.cpp page.cpp perfetto.cpp run_chart.cpp run_page.cpp
+    SOURCES campaign_page.cpp client_chart.cpp
+            jepsen.cpp junit.cpp page.cpp perfetto.cpp run_chart.cpp run_page.cpp
             run_picture.cpp shiviz.cpp surfaces.cpp untested_text.cpp
     LINK brokersim::results)
 

@@ -33,6 +33,7 @@ svg .soft{fill:var(--soft)}.leads{fill:var(--leads)}.follows{fill:var(--follows)
 .down{fill:none;stroke:var(--down);stroke-dasharray:3 3}
 .fault{fill:var(--fault)}.idle{fill:none;stroke:var(--fault);stroke-dasharray:2 3}
 .grid{stroke:var(--line)}.violation{stroke:var(--bad);stroke-width:2}
+.failed{fill:var(--bad)}.gap{fill:var(--bad);opacity:.12}svg .end{text-anchor:end}
 .bad-text{fill:var(--bad)!important}
 .station{fill:var(--paper);stroke:var(--ink)}.commit{fill:none;stroke:var(--leads);stroke-width:1.6}
 .commit.b1{stroke-dasharray:6 3}.commit.b2{stroke-dasharray:2 2}.commit.b3{stroke-dasharray:8 2 2 2}
@@ -78,6 +79,22 @@ std::string html_table(const std::vector<std::string>& head,
         out += "</tr>\n";
     }
     return out + "</tbody></table></div>\n";
+}
+
+std::string html_list(const std::vector<std::string>& items) {
+    std::string out;
+    for (const std::string& item : items) {
+        out += fmt::format("<li>{}</li>\n", escape_xml(item));
+    }
+    return items.empty() ? "" : "<ul>" + out + "</ul>\n";
+}
+
+std::string html_exhibit(const Exhibit& exhibit) {
+    if (exhibit.rows.empty()) {
+        return "";
+    }
+    return fmt::format("<p class=\"soft\">{}:</p>\n{}", escape_xml(exhibit.title),
+                       html_table(exhibit.head, exhibit.rows));
 }
 
 std::string html_command(std::string_view does, std::string_view command) {

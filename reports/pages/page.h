@@ -4,6 +4,8 @@
 // run.
 #pragma once
 
+#include "reports/terms/exhibit.h"
+
 #include <string>
 #include <string_view>
 #include <vector>
@@ -20,9 +22,16 @@ std::string html_section(std::string_view heading, std::string_view body, bool f
 /// Escapes arbitrary bytes and wraps them in <pre>.
 std::string html_text(std::string_view text);
 
-/// A table of plain texts, which are escaped; every row must have as many cells as `head`.
+/// A table of plain texts, which are escaped; every row must have as many cells as `head`,
+/// unless that is empty.
 std::string html_table(const std::vector<std::string>& head,
                        const std::vector<std::vector<std::string>>& rows);
+
+/// A list of plain texts, which are escaped; empty without any.
+std::string html_list(const std::vector<std::string>& items);
+
+/// Empty for an exhibit without rows.
+std::string html_exhibit(const Exhibit& exhibit);
 
 /// A shell command that one click selects, below the caption `does`.
 std::string html_command(std::string_view does, std::string_view command);

@@ -5,14 +5,17 @@
 #include "files/installation.h"
 #include "reports/diagnosis/explain.h"
 #include "reports/diagnosis/lanes.h"
+#include "reports/pages/client_chart.h"
 #include "reports/pages/page.h"
 #include "reports/pages/run_chart.h"
 #include "reports/pages/run_picture.h"
+#include "reports/terms/rules.h"
 
 #include <fmt/core.h>
 
 #include <algorithm>
 #include <map>
+#include <sstream>
 #include <utility>
 
 namespace brokersim::reports {
@@ -95,6 +98,32 @@ std::string first_broken(const RunPage& page) {
                        seconds_text(broken->time_ns), escape_xml(broken->text));
 }
 
+std::string needed_faults(const Diagnosis& diagnosis) {
+    if (!diagnosis.needed) {
+        return "";
+    }
+    std::istringstream lines{needed_text(*diagnosis.needed, "")};
+    std::string line;
+    std::getline(lines, line);
+    std::string const out = fmt::format("<p><b>Faults</b>: {}</p>\n", escape_xml(line));
+    std::vector<std::string> faults;
+    while (std::getline(lines, line)) {
+        faults.push_back(line);
+    }
+    return out + html_list(faults);
+}
+
+std::vector<FaultMark> fault_marks(const Timeline& timeline) {
+    std::vector<FaultMark> marks;
+    for (const Fault& fault : timeline.faults) {
+        if (fault.effective && fault.event > 0) {
+            marks.push_back({fault.kind + " " + fault.target, fault.time_ns,
+                             fault.end_ns < 0 ? whole_run(timeline).to_ns : fault.end_ns});
+        }
+    }
+    return marks;
+}
+
 /// The top of the page: the damage to clients, the first violated rule, and its cause.
 std::string head(const RunPage& page) {
     const Repro& repro = page.repro;
@@ -108,6 +137,9 @@ std::string head(const RunPage& page) {
                                   escape_xml(repro.verdict), escape_xml(headline));
     if (failed) {
         out += fmt::format("<p><b>First broken rule</b>, {}</p>\n", first_broken(page));
+        out += fmt::format("<p><b>{} means</b>: {}</p>\n", escape_xml(repro.violated.front()),
+                           escape_xml(sentence_of_rule(repro.violated.front())));
+        out += html_exhibit(page.diagnosis.exhibit) + needed_faults(page.diagnosis);
         std::string const cause = cause_sentence(page.timeline, page.diagnosis);
         if (!cause.empty()) {
             std::string const lead =
@@ -150,9 +182,13 @@ std::string identity(const Repro& repro) {
 std::string picture(const RunPage& page, bool failed) {
     PictureFocus focus;
     focus.event = page.diagnosis.event;
+    focus.opens_at = page.diagnosis.needed ? page.diagnosis.needed->last_event : 0;
+    if (page.diagnosis.exhibit.kind == Exhibit::Kind::answer) {
+        focus.request = page.diagnosis.exhibit.rows.front().back();
+    }
     focus.program = program_call();
     focus.subject = page.subject;
-    if (!page.diagnosis.messages.empty() && !page.diagnosis.bystanders) {
+    if (!page.diagnosis.messages.empty() && !page.diagnosis.bystanders && focus.opens_at == 0) {
         focus.message = page.diagnosis.messages.front();
     }
     std::string const still =
@@ -220,7 +256,8 @@ std::string run_page(const RunPage& page) {
         "recovers; dashed: down. Orange: an active fault, dashed if without effect. Red lines: "
         "violated rules. Point at anything to see what it is.</p>\n" +
             whole);
-    if (failed) {
+    body += client_section(page.rates, page.ack_gap, fault_marks(page.timeline));
+    if (failed && page.diagnosis.exhibit.kind != Exhibit::Kind::replicas) {
         body += html_section("Logs at their last commit before the failure",
                              ends_at(page.timeline, page.diagnosis.event));
     }

@@ -4,6 +4,8 @@
 #include "reports/diagnosis/diagnosis.h"
 #include "reports/diagnosis/futures.h"
 #include "reports/diagnosis/timeline.h"
+#include "reports/history/ack_gap.h"
+#include "reports/history/send_rates.h"
 #include "reports/results/bundle.h"
 
 #include <string>
@@ -24,6 +26,8 @@ struct RunPage {
     std::string suspects;              // the functions that `locate` ranked; empty: not asked for
     bool is_harmless = false;          // the judge found no anomaly
     std::vector<std::string> excuses;  // why losses or an outage do not count as findings
+    SendRates rates = {};
+    AckGap ack_gap = {};
 };
 
 /// Renders the page. The same run gives the same bytes.

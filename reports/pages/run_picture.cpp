@@ -116,16 +116,17 @@ public:
         for (const Partition& partition : timeline_.partitions) {
             partitions += (partitions.empty() ? "" : ",") + json_quoted(partition.label);
         }
-        return fmt::format(
-            R"({{"brokers":{},"partitions":[{}],"program":{},"subject":{},)"
-            R"("focus":{{"event":{},"message":{},"partition":{}}},"events":{},"flights":{},)"
-            R"("stations":{},"disk":{},"moments":{},"texts":{},"messages":{},)"
-            R"("hasAllMessages":{},"faults":[{}],"groups":{}}})",
-            timeline_.brokers, partitions, json_quoted(focus_.program), json_quoted(focus_.subject),
-            focus_.event, focus_.message ? place_of_message(*focus_.message) : -1,
-            partition_in_focus(), events_json(), flights_json(), stations_json(), disk_json(),
-            moments_json(), texts_json(), messages_json(), omitted_ < Omitted::other_messages,
-            faults_json(), groups_json());
+        return fmt::format(R"({{"brokers":{},"partitions":[{}],"program":{},"subject":{},)"
+                           R"("focus":{{"event":{},"opensAt":{},"message":{},"partition":{}}},)"
+                           R"("events":{},"flights":{},)"
+                           R"("stations":{},"disk":{},"moments":{},"texts":{},"messages":{},)"
+                           R"("hasAllMessages":{},"faults":[{}],"groups":{}}})",
+                           timeline_.brokers, partitions, json_quoted(focus_.program),
+                           json_quoted(focus_.subject), focus_.event, focus_.opens_at,
+                           focus_.message ? place_of_message(*focus_.message) : -1,
+                           partition_in_focus(), events_json(), flights_json(), stations_json(),
+                           disk_json(), moments_json(), texts_json(), messages_json(),
+                           omitted_ < Omitted::other_messages, faults_json(), groups_json());
     }
 
 private:
@@ -144,10 +145,13 @@ private:
                (omitted_ < Omitted::heartbeats || !flight.is_heartbeat()) &&
                (omitted_ < Omitted::far_away || is_near(flight.sent_event));
     }
-    /// The partition of the focused message, else that of the first violated rule.
+    /// The partition of the focused message or request, else that of the first violated rule.
     [[nodiscard]] int partition_in_focus() const {
         if (focus_.message) {
             return static_cast<int>(timeline_.messages[*focus_.message].partition);
+        }
+        if (int const asked = partition_in(focus_.request); asked >= 0) {
+            return asked;
         }
         auto const broken =
             std::find_if(timeline_.moments.begin(), timeline_.moments.end(),
@@ -157,13 +161,16 @@ private:
     /// The partition that a violation names, or -1. A violation that is not about a log entry names
     /// its partition only in its text.
     [[nodiscard]] int partition_of(const Moment& violation) const {
-        int found = violation.partition == 0 ? -1 : static_cast<int>(violation.partition);
+        return violation.partition == 0 ? partition_in(violation.text)
+                                        : static_cast<int>(violation.partition);
+    }
+    [[nodiscard]] int partition_in(std::string_view text) const {
+        int found = -1;
         // The longest label that matches wins, since "orders/12" contains "orders/1".
         std::size_t longest = 0;
-        for (std::uint32_t i = 0; violation.partition == 0 && i < timeline_.partitions.size();
-             ++i) {
+        for (std::uint32_t i = 0; i < timeline_.partitions.size(); ++i) {
             const std::string& label = timeline_.partitions[i].label;
-            if (label.size() > longest && violation.text.find(label) != std::string::npos) {
+            if (label.size() > longest && text.find(label) != std::string::npos) {
                 found = static_cast<int>(i);
                 longest = label.size();
             }

@@ -18,6 +18,8 @@ struct PictureFocus {
     std::optional<std::uint32_t> message;  // the message whose path is drawn initially
     std::string program;                   // how to invoke brokersim, for the commands shown
     std::string subject;                   // bundle, or scenario and seed, for the commands shown
+    std::uint64_t opens_at = 0;            // if not 0, this event is selected at first
+    std::string request = {};              // that got a wrong answer, in words
 };
 
 /// With more data than this a picture leaves out messages, so that the page of a long run stays

@@ -77,6 +77,9 @@ SeedResult seed_of(const Json& json) {
     seed.symptoms = json.value("symptoms", std::vector<std::string>{});
     seed.resembles = json.value("resembles", std::vector<std::string>{});
     seed.summary = json.value("summary", "");
+    seed.damage = json.value("damage", "");
+    seed.mechanism = json.value("mechanism", "");
+    seed.cpu_ns = json.value("cpu_ns", std::int64_t{0});
     seed.trace_hash = from_hex(json.at("trace_hash").get<std::string>());
     seed.events = json.at("events").get<std::uint64_t>();
     seed.virtual_ns = json.at("virtual_ns").get<std::int64_t>();
@@ -123,6 +126,8 @@ ChunkResult chunk_of(const Json& json) {
                       sums.at(5).get<std::uint64_t>(), sums.at(6).get<std::uint64_t>()};
     }
     chunk.probes = json.at("probes").get<std::vector<std::uint32_t>>();
+    chunk.probe_seeds = json.value("probe_seeds", std::vector<std::uint64_t>{});
+    chunk.cpu_ns = json.value("cpu_ns", std::int64_t{0});
     chunk.checks = checks_of(json);
     chunk.sometimes = json.value("sometimes", std::vector<std::uint32_t>{});
     return chunk;
@@ -181,6 +186,12 @@ std::string to_json(const SeedResult& result, bool wall) {
         json["resembles"] = result.resembles;
     }
     json["summary"] = result.summary;
+    if (!result.damage.empty()) {
+        json["damage"] = result.damage;
+    }
+    if (!result.mechanism.empty()) {
+        json["mechanism"] = result.mechanism;
+    }
     json["trace_hash"] = fmt::format("{:016x}", result.trace_hash);
     json["events"] = result.events;
     json["virtual_ns"] = result.virtual_ns;
@@ -189,6 +200,7 @@ std::string to_json(const SeedResult& result, bool wall) {
     }
     if (wall) {
         json["wall_ns"] = result.wall_ns;
+        json["cpu_ns"] = result.cpu_ns;
     }
     json["acked"] = result.acked;
     json["asked"] = result.asked;
@@ -254,7 +266,15 @@ void ChunkResult::add(const SeedResult& seed) {
     for (const auto& [kind, counts] : seed.faults) {
         faults[kind].add(counts);
     }
-    add_all(probes, seed.probes);
+    cpu_ns += seed.cpu_ns;
+    for (std::uint32_t const probe : seed.probes) {
+        auto const place = std::ranges::lower_bound(probes, probe) - probes.begin();
+        if (place == std::ssize(probes) || probes[static_cast<std::size_t>(place)] != probe) {
+            probes.insert(probes.begin() + place, probe);
+            probe_seeds.insert(probe_seeds.begin() + place, 0);
+        }
+        ++probe_seeds[static_cast<std::size_t>(place)];
+    }
     add_checks(checks, seed.checks);
     add_all(sometimes, seed.sometimes);
 }
@@ -282,6 +302,7 @@ std::string to_json(const ChunkResult& result, bool wall) {
     json["virtual_ns"] = result.virtual_ns;
     if (wall) {
         json["wall_ns"] = result.wall_ns;
+        json["cpu_ns"] = result.cpu_ns;
     }
     json["acked"] = result.acked;
     json["asked"] = result.asked;
@@ -294,6 +315,9 @@ std::string to_json(const ChunkResult& result, bool wall) {
                                 sums.seeds_effective};
     }
     json["probes"] = result.probes;
+    if (!result.probe_seeds.empty()) {
+        json["probe_seeds"] = result.probe_seeds;
+    }
     json["checks"] = checks_json(result.checks);
     json["sometimes"] = result.sometimes;
     return line_of(json);

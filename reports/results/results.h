@@ -67,6 +67,9 @@ struct SeedResult {
     /// The seed comes from the scenario's own list, so another scenario may run the same seed.
     bool listed = false;
     std::string variation = {};  // by which a guided search has derived the run from the seed
+    std::string damage = {};     // of a failure: client_damage(); empty: clients saw none
+    std::string mechanism = {};  // of a failure: Diagnosis::mechanism
+    std::int64_t cpu_ns = 0;     // 0: not measured
 };
 /// Whether the run was cut off by its time limit; another run of the same seed might finish.
 [[nodiscard]] inline bool is_cut_off(const SeedResult& seed) {
@@ -118,6 +121,9 @@ struct ChunkResult {
     std::vector<std::uint32_t> sometimes;
     std::uint64_t cut_off = 0;  // inconclusive seeds that hit the time limit
     std::uint64_t listed = 0;   // seeds that came from the scenario's own list
+    std::int64_t cpu_ns = 0;    // 0 in older campaigns
+    /// For each of `probes`, the number of seeds that reached it; empty in older campaigns.
+    std::vector<std::uint64_t> probe_seeds = {};
 
     void add(const SeedResult& seed);
     /// Whether a guided search chose its runs, which are then no sample of the scenario.

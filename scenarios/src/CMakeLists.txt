@@ -16,6 +16,8 @@ brokersim_library(brokersim_scenarios brokersim::scenarios NOT_IN_RUNS
             check/check.cpp check/check_cluster.cpp check/check_effects.cpp check/check_expect.cpp
             check/check_faults.cpp check/check_groups.cpp check/check_proof.cpp
             check/check_references.cpp check/meaning.cpp
-            load/origin.cpp load/parser.cpp load/scenario_cache.cpp load/template.cpp
+            load/origin.cpp load/parser.cpp load/scenario_cache.cpp load/settings.cpp
+            load/template.cpp
             doc/doc.cpp doc/doc_search.cpp doc/schema.cpp
-    LINK brokersim::faults brokersim::files fmt::fmt nlohmann_json::nlohmann_json)
+    LINK brokersim::faults brokersim::files brokersim::terms fmt::fmt
+         nlohmann_json::nlohmann_json)

@@ -32,6 +32,7 @@ ExitCode explain_run(const Subject& subject, const ExplainCommand& command) {
     options.timeline = &timeline;
     options.excerpt = ExcerptOptions{subject.message_id(command.message)};
     options.full_report = true;
+    options.find_needed_faults = command.message.empty();
     options.plan = subject.recorded_plan();
     RunResult const result = run_subject(subject, options);
     warn_if_diverged(subject, result.trace_hash);

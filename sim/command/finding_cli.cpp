@@ -1,6 +1,7 @@
 // Options of the commands about one finding: replay, explain, report, locate, shrink and export.
 #include "sim/command/finding_cli.h"
 
+#include "sim/command/campaign_cli.h"
 #include "sim/command/explain_command.h"
 #include "sim/command/locate_command.h"
 #include "sim/command/replay_command.h"
@@ -19,7 +20,8 @@
 namespace brokersim {
 namespace {
 
-constexpr const char* subject_help = "a bundle (folder or repro.json), or a scenario with --seed";
+constexpr const char* subject_help =
+    "a bundle (folder or repro.json), or a scenario with --seed or with one listed seed";
 
 /// Returns `text` if it is empty or names an event; otherwise throws CLI::ValidationError.
 std::string event_or_throw(const std::string& option, const std::string& text) {
@@ -41,7 +43,7 @@ struct FindingWords {
         : replay_app{*app.add_subcommand("replay",
                                          "repeat a run and compare it with the recorded one")},
           explain_app{*app.add_subcommand(
-              "explain", "describe what happened to the lost or duplicated message")},
+              "explain", "describe how a run came to fail, or the way of one message")},
           report_app{
               *app.add_subcommand("report", "write a finding or a campaign as one HTML file")},
           locate_app{*app.add_subcommand(
@@ -99,8 +101,7 @@ struct FindingWords {
         shrink_app.add_option("--seed", seed, "the seed, if the subject is a scenario");
         shrink_app.add_option("--out", shrink.out,
                               "output file (default: shrunk.json in the bundle)");
-        shrink_app.add_option("--budget", shrink.budget_seconds, "limit in seconds (default 60)")
-            ->check(CLI::Range(std::int64_t{1}, std::int64_t{86'400}));
+        shrink_app.add_option("--budget", budget, "time limit: 90s, 10m, or seconds (default 60s)");
         shrink_app.add_flag("--json", shrink.json, "one JSON object on stdout");
         export_app
             .add_option("subject", exported.subject,
@@ -146,6 +147,7 @@ struct FindingWords {
     ShrinkCommand shrink;
     ExportCommand exported;
     std::string seed;
+    std::string budget = "60s";
     std::string log = "none";
     std::string until;
     bool watched = false;  // the parent process runs `replay --watch`
@@ -185,6 +187,9 @@ ExitCode FindingCli::run(const std::vector<std::string>& arguments) const {
     }
     if (words_->shrink_app.parsed()) {
         words_->shrink.seed = seed;
+        bool const has_unit = words_->budget.find_first_not_of("0123456789") != std::string::npos;
+        words_->shrink.budget_ns =
+            budget_or_throw("--budget", words_->budget + (has_unit ? "" : "s"));
         return shrink_command(words_->shrink, arguments);
     }
     ReplayCommand& replay = words_->replay;

@@ -89,10 +89,15 @@ int run_main(int argc, char** argv) {
         "the seed; with --seeds N, they are derived from this number and the next N-1");
     CLI::Option* const seeds_option =
         run_app
-            ->add_option("--seeds", run_seeds,
-                         "number of seeds (default: the scenario's); a planted bug that few seeds "
-                         "show gets more")
+            ->add_option(
+                "--seeds", run_seeds,
+                "number of seeds (default: the scenario's); pinned seeds count, and always run; a "
+                "scenario whose planted bug they miss goes on to its own number")
             ->check(CLI::Range(std::int64_t{0}, std::int64_t{1'000'000'000}));
+    run_app->add_option("--plant", run.plant,
+                        "plant this bug, by name or id, and expect that some seed fails");
+    run_app->add_option("-j,--jobs", run.jobs, "processes that play the seeds (default: 1)")
+        ->check(CLI::Range(1, 1024));
     run_app->add_option("--tag", run.tags, "only scenarios with this tag; may be repeated")
         ->allow_extra_args(false);
     run_app->add_flag(

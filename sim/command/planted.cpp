@@ -12,4 +12,8 @@ const char* planted_name() {
     return BROKERSIM_MUTANT;
 }
 
+bool is_planted(std::string_view name) {
+    return name == planted_name();
+}
+
 }  // namespace brokersim

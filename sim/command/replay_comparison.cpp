@@ -106,6 +106,7 @@ Marked run_marked(const Subject& subject) {
     options.keep_states = true;
     options.states_max = EventLog::states_max;
     options.full_report = true;
+    options.find_needed_faults = true;
     options.plan = subject.recorded_plan();
     Marked marked{run_subject(subject, options), {}};
     marked.marks = events.with_states(marked.result.states);

@@ -54,7 +54,7 @@ ExitCode report_campaign(const ReportCommand& command) {
     if (!parts) {
         return parts.error();
     }
-    reports::Summary const summary = summary_of(parts->results, parts->manifest, parts->options);
+    reports::Summary summary = summary_of(parts->results, parts->manifest, parts->options);
     say(reports::closing_text(summary, command.subject));
     return worse(write_page(out, reports::campaign_page(summary, link_base(out, command.subject))),
                  parts->results.refused().empty() ? ExitCode::ok : ExitCode::incomplete);
@@ -92,6 +92,7 @@ ExitCode report_run(const Subject& subject, const ReportCommand& command) {
     options.timeline = &timeline;
     options.excerpt.emplace();
     options.full_report = true;
+    options.find_needed_faults = true;
     options.plan = subject.recorded_plan();
     RunResult const result = run_subject(subject, options);
     bool const diverged = warn_if_diverged(subject, result.trace_hash);

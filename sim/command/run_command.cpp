@@ -2,10 +2,13 @@
 #include "sim/command/run_command.h"
 
 #include "files/output.h"
+#include "files/varied_path.h"
 #include "files/write_file.h"
 #include "scenarios/src/format/library.h"
+#include "scenarios/src/format/properties.h"
 #include "scenarios/src/syntax/diagnostic.h"
 #include "sim/command/run_tally.h"
+#include "sim/command/seeds_ahead.h"
 #include "sim/harness/run_text.h"
 #include "sim/harness/scenario_files.h"
 #include "sim/harness/scenario_runs.h"
@@ -67,7 +70,8 @@ std::string summary_line(const Scenario& scenario, const ScenarioOutcome& outcom
         text += "  no fault took effect";
     }
     if (outcome.never_sent > 0) {
-        text += fmt::format("  {} of {} messages never sent", outcome.never_sent, outcome.asked);
+        text +=
+            fmt::format("  no time to send {} of {} messages", outcome.never_sent, outcome.asked);
     }
     if (pinned > 0 && outcome.runs > pinned) {
         text += fmt::format("  {} of them pinned seeds", pinned);
@@ -105,7 +109,8 @@ Seeds seeds_for(const RunCommand& command, const Scenario& scenario, Alone alone
         seeds.all.insert(seeds.all.begin(), listed.begin(), listed.end());
     }
     seeds.asked = seeds.all.size();
-    if (command.seeds && !command.seed && scenario.expect.kind == ExpectSpec::Kind::violates) {
+    if (command.seeds && !command.seed && scenario.expect.kind == ExpectSpec::Kind::violates &&
+        scenario.expect.violates != any_property) {
         std::vector<std::uint64_t> own = seeds_of(scenario, std::nullopt, std::nullopt);
         if (own.size() > seeds.asked) {
             seeds.all = std::move(own);
@@ -135,6 +140,7 @@ std::vector<std::string> arguments_for(const RunCommand& command, const std::str
     if (!command.history_path.empty()) {
         own.insert(own.end(), {"--history", command.history_path});
     }
+    own.insert(own.end(), {"--jobs", std::to_string(command.jobs)});
     if (command.seed) {
         own.insert(own.end(), {"--seed", seed_text(*command.seed)});
     }
@@ -182,15 +188,25 @@ ExitCode play_seeds(const RunCommand& command, const LoadedScenario& loaded, Alo
     }
     Tally tally{command, loaded, options, seeds};
     Heartbeat heartbeat{command.json || command.quiet};
-    std::size_t begun = 0;
-    auto const play = [&](std::uint64_t seed) -> std::optional<RunResult> {
-        heartbeat.beat(scenario.name, begun++, seeds.all.size());
+    auto const play = [&](std::uint64_t seed) {
+        return run_timed(scenario, seed, options, {.stop = &stop});
+    };
+    // The history of a run stays in the process that played it.
+    SeedsAhead ahead{seeds.all, command.history_path.empty() ? command.jobs : 1,
+                     [&](std::uint64_t seed) { return tally.condense(play(seed)); }, stop};
+    std::optional<RunResult> here;  // the latest run, if this process has played it
+    auto const next = [&](std::size_t place) -> std::optional<SeedOutcome> {
+        heartbeat.beat(scenario.name, place, seeds.all.size());
         // Keep the previous seed's history in case this seed is interrupted: `check` cannot judge
         // an incomplete history.
         std::string finished = std::exchange(history, {});
-        RunResult result = run_timed(scenario, seed, options, {.stop = &stop});
+        here.reset();
+        std::optional<SeedOutcome> played = ahead.take(place);
+        if (!played && !stop.asked()) {
+            played = tally.condense(here.emplace(play(seeds.all[place])));
+        }
         if (!stop.asked()) {
-            return result;
+            return played;
         }
         if (!finished.empty()) {
             history = std::move(finished);
@@ -198,8 +214,9 @@ ExitCode play_seeds(const RunCommand& command, const LoadedScenario& loaded, Alo
         return std::nullopt;
     };
     ScenarioOutcome outcome =
-        run_seeds(scenario, seeds.all, play, options,
-                  [&tally](const RunResult& result) { return tally.add(result); });
+        run_seeds(scenario, seeds.all, next, options, [&](const SeedOutcome& one) {
+            return tally.add(one, [&] { return here ? std::move(*here) : play(one.result.seed); });
+        });
     if (tally.has_missed_share()) {
         outcome.code = ExitCode::finding;
     }
@@ -261,7 +278,8 @@ ExitCode load_all(const RunCommand& command, std::vector<LoadedScenario>& scenar
             return std::filesystem::is_directory(name) ? ExitCode::nothing_ran : ExitCode::scenario;
         }
         for (const std::string& file : found.paths) {
-            for (const std::string& path : with_children(file)) {
+            for (const std::string& child : with_children(file)) {
+                std::string const path = with_path_option(child, plant_mark, command.plant);
                 std::optional<Scenario> scenario = load_scenario(path, command.json);
                 if (!scenario) {
                     code = ExitCode::scenario;
@@ -332,12 +350,18 @@ ExitCode show_runs(const RunCommand& command, const std::vector<LoadedScenario>&
             ++skipped;
             continue;
         }
-        std::uint64_t const seeds = seeds_for(command, scenario, alone).asked;
+        Seeds const seeds = seeds_for(command, scenario, alone);
+        std::string const more =
+            seeds.all.size() == seeds.asked
+                ? ""
+                : fmt::format("  (up to {} if these do not find the bug)", seeds.all.size());
         (command.json ? print_json_line : print_line)(
             command.json
-                ? fmt::format(R"({{"v":1,"type":"planned","scenario":{},"seeds":{},"path":{}}})",
-                              quote_json(scenario.name), seeds, quote_json(path))
-                : fmt::format("{:<44} {:>7} seeds  {}", scenario.name, seeds, path));
+                ? fmt::format(R"({{"v":1,"type":"planned","scenario":{},"seeds":{},"seeds_max":{},)"
+                              R"("path":{}}})",
+                              quote_json(scenario.name), seeds.asked, seeds.all.size(),
+                              quote_json(path))
+                : fmt::format("{:<44} {:>7} seeds  {}{}", scenario.name, seeds.asked, path, more));
     }
     say_skipped(skipped);
     return skipped == scenarios.size() ? ExitCode::unsupported : ExitCode::ok;
@@ -374,9 +398,10 @@ ExitCode report_hang(RunCommand command, const std::string& path, const Scenario
     Seeds const seeds{{hang.seed}, 1};
     RunOptions const options = options_for(command, seeds);
     Tally tally{command, loaded, options, seeds};
+    auto const whole = [&] { return hung_run(scenario, hang); };
     ScenarioOutcome const outcome = run_seeds(
-        scenario, seeds.all, [&](std::uint64_t) { return hung_run(scenario, hang); }, options,
-        [&tally](const RunResult& result) { return tally.add(result); });
+        scenario, seeds.all, [&](std::size_t) { return tally.condense(whole()); }, options,
+        [&](const SeedOutcome& one) { return tally.add(one, whole); });
     if (command.counters) {
         tally.print_counters(outcome);
     }

@@ -31,6 +31,8 @@ struct RunCommand {
     Net net = Net::both;
     std::string history_path;       // file for the history of the last run; empty: none
     std::string out = "runs/last";  // folder for the bundle of a scenario's first finding
+    std::string plant;              // a bug to plant in every scenario, by name or id
+    std::uint32_t jobs = 1;         // processes that play the seeds of one scenario
 
     [[nodiscard]] const char* net_word() const {
         return net == Net::both ? "both" : net == Net::history ? "history" : "invariants";

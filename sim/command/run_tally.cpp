@@ -5,6 +5,7 @@
 #include "files/output.h"
 #include "sim/harness/bundle.h"
 #include "sim/harness/scenario_files.h"
+#include "sim/run/diagnose.h"
 
 #include <fmt/format.h>
 
@@ -41,19 +42,15 @@ std::string finding_text(const RunCommand& command, const RunResult& result,
         program_call(), typed_run(path, result.seed), command.net_word());
 }
 
-std::string kind_of(const RunResult& result) {
-    if (!result.signature.empty()) {
-        return result.signature;
-    }
-    const std::vector<std::string>& reasons =
-        result.verdict == RunVerdict::void_run ? result.void_reasons : result.inconclusive_reasons;
-    return fmt::format("{}{}{}", name_of(result.verdict), reasons.empty() ? "" : ": ",
-                       reasons.empty() ? "" : reasons.front());
+std::string kind_of(const reports::SeedResult& result) {
+    return !result.signature.empty() ? result.signature
+           : result.summary.empty()  ? result.verdict
+                                     : result.verdict + ": " + result.summary;
 }
 
 }  // namespace
 
-void Unexpected::add(const RunResult& result) {
+void Unexpected::add(const reports::SeedResult& result) {
     Kind& kind = kinds_[kind_of(result)];
     kind.first = kind.seeds == 0 ? result.seed : kind.first;
     ++kind.seeds;
@@ -77,24 +74,30 @@ std::string Unexpected::text() const {
     return text;
 }
 
-bool Tally::add(const RunResult& result) {
-    const Scenario& scenario = loaded_.scenario;
-    if (command_.json) {
-        print_json_line(seed_line(result, scenario.hash));
-    }
-    for (const FaultCount& count : result.fault_counts) {
-        faults_[std::string{name_of(count.kind)}].add(tally_of(count));
-    }
-    reports::add_checks(checks_, result.check_counts());
-    for (const NodeLife& life : result.lives) {
-        probes_.add(life.probes);
-    }
-    bool const expected = is_expected(scenario, options_, result);
+SeedOutcome Tally::condense(const RunResult& run) const {
+    SeedOutcome outcome = outcome_of(loaded_.scenario, options_, run);
+    outcome.json_line = command_.json ? seed_line(run, loaded_.scenario.hash) : "";
     if (command_.verbose) {
-        say(report_text(result));
-    } else if (is_single() && expected && !expects_violation() && shows_findings()) {
-        say(verdict_text(result));  // print_findings() prints the other verdicts
+        outcome.report = report_text(run);
+    } else if (is_single() && outcome.result.expected && !expects_violation() && shows_findings()) {
+        outcome.report = verdict_text(run);  // print_findings() prints the other verdicts
     }
+    return outcome;
+}
+
+bool Tally::add(const SeedOutcome& outcome, const std::function<RunResult()>& whole) {
+    const Scenario& scenario = loaded_.scenario;
+    const reports::SeedResult& result = outcome.result;
+    if (command_.json) {
+        print_json_line(outcome.json_line);
+    }
+    say(outcome.report);
+    for (const auto& [kind, tally] : result.faults) {
+        faults_[kind].add(tally);
+    }
+    reports::add_checks(checks_, result.checks);
+    probes_.add(outcome.probes);
+    bool const expected = result.expected;
     if (!expected && !result.violated.empty()) {
         if (other_violations_.empty()) {
             first_unexpected_.clear();  // report this violation, not an earlier run without one
@@ -103,17 +106,13 @@ bool Tally::add(const RunResult& result) {
     }
     if (expects_violation() && expected && first_found_.empty()) {
         bool const is_wanted = is_single() || (command_.names_folder() && shows_findings());
-        std::string const bundle =
-            is_wanted ? bundle_of(command_, scenario, loaded_.path, result, is_bundle_lost_) : "";
-        first_found_ = finding_text(command_, result, loaded_.path, bundle);
+        first_found_ = finding_of(whole(), is_wanted ? Bundle::yes : Bundle::no);
     }
     if (!expected) {
         unexpected_.add(result);
     }
     if (!expected && first_unexpected_.empty()) {
-        first_unexpected_ =
-            finding_text(command_, result, loaded_.path,
-                         bundle_of(command_, scenario, loaded_.path, result, is_bundle_lost_));
+        first_unexpected_ = finding_of(whole(), Bundle::yes);
     }
     found_ += expected ? 1U : 0U;
     ++done_;
@@ -124,10 +123,20 @@ bool Tally::add(const RunResult& result) {
     return !enough && !has_given_up_ && !is_output_lost();
 }
 
-bool Tally::is_one_too_many(const RunResult& result) const {
+std::string Tally::finding_of(RunResult run, Bundle bundle) {
+    const auto& [path, scenario] = loaded_;
+    if (!expects_violation() || shows_findings()) {
+        add_needed_faults(scenario, options_, run);
+    }
+    return finding_text(
+        command_, run, path,
+        bundle == Bundle::yes ? bundle_of(command_, scenario, path, run, is_bundle_lost_) : "");
+}
+
+bool Tally::is_one_too_many(const reports::SeedResult& result) const {
     const ExpectSpec& expect = loaded_.scenario.expect;
     if (expect.kind == ExpectSpec::Kind::holds) {
-        return result.verdict == RunVerdict::fail ||
+        return result.verdict == name_of(RunVerdict::fail) ||
                reports::prove_too_little(unexpected_.seeds(),
                                          seeds_.is_endless ? done_ : seeds_.asked);
     }

@@ -7,6 +7,7 @@
 #include "sim/harness/scenario_runs.h"
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <string>
 #include <vector>
@@ -29,7 +30,7 @@ struct Seeds {
 /// Groups the seeds that were not as expected by signature or verdict, and names the first of each.
 class Unexpected {
 public:
-    void add(const RunResult& result);
+    void add(const reports::SeedResult& result);
     /// The list of groups; empty for a single seed, whose own report is printed at the end.
     [[nodiscard]] std::string text() const;
     [[nodiscard]] std::uint64_t seeds() const { return seeds_; }
@@ -52,8 +53,10 @@ public:
         : command_{command}, loaded_{loaded}, options_{options}, seeds_{seeds} {}
 
     /// Prints the run, if the command asks for each. Returns whether the command needs another
-    /// seed.
-    bool add(const RunResult& result);
+    /// seed. whole: gives the run's whole result, which only a finding needs.
+    bool add(const SeedOutcome& outcome, const std::function<RunResult()>& whole);
+    /// The outcome of a run, with the texts that add() prints.
+    [[nodiscard]] SeedOutcome condense(const RunResult& run) const;
     /// Prints how often faults took effect, checks were made and probes were reached. Without
     /// --counters, prints only the kinds of faults that hardly ever took effect.
     void print_counters(const ScenarioOutcome& outcome) const;
@@ -65,8 +68,11 @@ public:
     [[nodiscard]] bool has_missed_share() const { return expects_violation() && has_given_up_; }
 
 private:
+    enum class Bundle : std::uint8_t { no, yes };
+    /// The text of a run that is reported in full; may write its bundle.
+    std::string finding_of(RunResult run, Bundle bundle);
     /// Whether this unexpected run is one more than the scenario tolerates.
-    [[nodiscard]] bool is_one_too_many(const RunResult& result) const;
+    [[nodiscard]] bool is_one_too_many(const reports::SeedResult& result) const;
     [[nodiscard]] bool is_single() const { return seeds_.all.size() == 1; }
     [[nodiscard]] bool shows_findings() const { return !command_.json && !command_.quiet; }
     [[nodiscard]] bool expects_violation() const {

@@ -78,8 +78,11 @@ ScenarioCli::ScenarioCli(CLI::App& app) : words_{std::make_unique<ScenarioWords>
         ->capture_default_str();
     w.preview->add_flag("--json", w.json, "one JSON object on stdout");
 
-    w.doc = w.app->add_subcommand("doc", "explain a key, fault kind, knob, property or code");
-    w.doc->add_option("word", w.topics.words, "what to explain (default: the format, on one page)");
+    w.doc =
+        w.app->add_subcommand("doc", "explain a key, fault kind, knob, property, rule or probe");
+    w.doc->add_option("word", w.topics.words,
+                      "what to explain; properties, rules, probes and events give lists (default: "
+                      "the format, on one page)");
     w.doc->add_flag("--schema", w.topics.schema, "print the JSON schema for editors");
     w.doc->add_flag("--coverage", w.topics.coverage,
                     "print which scenarios cover each row of the catalogues");

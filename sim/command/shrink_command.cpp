@@ -6,8 +6,8 @@
 #include "files/write_file.h"
 #include "reports/diagnosis/diagnosis.h"
 #include "reports/judge/finding.h"
-#include "scenarios/src/format/writer.h"
 #include "scenarios/src/load/parser.h"
+#include "scenarios/src/load/settings.h"
 #include "sim/command/run_command.h"
 #include "sim/harness/bundle.h"
 #include "sim/harness/run_text.h"
@@ -20,7 +20,7 @@
 #include "sim/run/run.h"
 #include "sim/run/shrink.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <chrono>
@@ -37,21 +37,25 @@ std::string size_text(const ShrinkSize& size) {
                        size.messages, size.events);
 }
 
-/// One line for each fault that is kept, and one that counts the removed faults.
-std::string faults_text(const ShrinkResult& result) {
+/// One line for each fault and setting that is kept, and one that counts the removed faults.
+std::string kept_text(const ShrinkResult& result) {
+    const char* const verdict = result.finished ? "needed" : "kept, perhaps not needed";
     std::string text;
     std::size_t removed = 0;
     for (const auto& [id, is_kept] : result.faults) {
         if (is_kept) {
-            text += fmt::format("  fault {:<20} {}\n", id,
-                                result.finished ? "needed" : "kept, perhaps not needed");
+            text += fmt::format("  fault {:<20} {}\n", id, verdict);
         } else {
             ++removed;
         }
     }
-    return removed == 0 ? text
-                        : text + fmt::format("  {} of {} faults not needed\n", removed,
-                                             result.faults.size());
+    if (removed > 0) {
+        text += fmt::format("  {} of {} faults not needed\n", removed, result.faults.size());
+    }
+    for (const std::string& setting : result.settings) {
+        text += fmt::format("  setting {}  {}\n", setting, verdict);
+    }
+    return text;
 }
 
 /// A valid scenario name, made from the file name.
@@ -123,10 +127,11 @@ void save_others(const Subject& subject, const ShrinkResult& result) {
 }
 
 /// The smallest scenario so far, named after its file.
-std::string text_for(const ShrinkResult& result, const std::string& out) {
+Settings settings_for(const ShrinkResult& result, const std::string& out) {
     Scenario named = result.scenario;
     named.name = name_for(file_for(out));
-    return write_scenario(named);
+    named.path = file_for(out).string();
+    return Settings{named};
 }
 
 /// Whether intermediate results may be written to `out`. Not if it is a stream, a pipe or a link to
@@ -150,7 +155,7 @@ ShrinkResult shrink_and_save(const Subject& subject, const RunResult& original, 
             ShrinkResult patient = result;
             patient.scenario.run.settle = subject.scenario.run.settle;
             // Ignore an error here; the write of the final result reports it.
-            (void)write_file(out, text_for(patient, out));
+            (void)write_file(out, settings_for(patient, out).text());
             next_write = Clock::now() + std::chrono::milliseconds{250};
         }
     };
@@ -165,7 +170,9 @@ struct NotWritten {
 /// Checks that the scenario, named after its file, still fails, then writes it.
 tl::expected<RunResult, NotWritten> write_shrunk(const ShrinkResult& result, const std::string& out,
                                                  const std::string& signature) {
-    std::string const text = text_for(result, out);
+    Settings settings = settings_for(result, out);
+    settings.drop_defaults();
+    std::string const text = settings.text();
     ParseOutcome const read = parse_scenario_text(file_for(out).string(), text);
     if (!read.scenario) {
         return tl::unexpected(NotWritten{ExitCode::internal, "the shrunk scenario is not valid:\n" +
@@ -206,14 +213,15 @@ ExitCode shrink_run(const Subject& subject, const ShrinkCommand& command, const 
     if (!original.violations.empty()) {
         how.violated_at = original.violations.front().time;
     }
+    how.original = {.events = original.events, .virtual_ns = original.virtual_ns};
     how.sum = &sum_on_all_cores;
     how.stop = [&] {
-        return stop.asked() || progress.seconds() > static_cast<double>(command.budget_seconds);
+        return stop.asked() || progress.seconds() * 1e9 > static_cast<double>(command.budget_ns);
     };
     how.progress = [&](const ShrinkResult& result) { progress.tell(result); };
     std::error_code error;
     files::create_directories(files::absolute(out).parent_path(), error);
-    own_progress().timeout_from_ns = wall_clock_ns() + command.budget_seconds * second_ns;
+    own_progress().timeout_from_ns = wall_clock_ns() + command.budget_ns;
     own_progress().timeout_ns = grace_ns;
     ShrinkResult const result = shrink_and_save(subject, original, how, out);
     own_progress().timeout_ns = 0;
@@ -232,22 +240,26 @@ ExitCode shrink_run(const Subject& subject, const ShrinkCommand& command, const 
     save_others(subject, result);
     std::int64_t const ms = static_cast<std::int64_t>(progress.seconds() * 1000);
     if (command.json) {
+        std::vector<std::string> settings;
+        std::ranges::transform(result.settings, std::back_inserter(settings),
+                               [](const std::string& setting) { return json_quoted(setting); });
         print_json_line(fmt::format(
             "{{\"v\":1,\"type\":\"shrunk\",\"file\":{},\"signature\":{},\"seed\":\"{}\","
             "\"events_before\":{},\"events\":{},\"faults_before\":{},\"faults\":{},\"brokers\":{},"
-            "\"messages\":{},\"virtual_ns\":{},\"tries\":{},\"wall_ms\":{},\"finished\":{}}}",
+            "\"messages\":{},\"virtual_ns\":{},\"tries\":{},\"wall_ms\":{},\"finished\":{},"
+            "\"settings\":[{}]}}",
             json_quoted(out), json_quoted(original.signature), seed_text(result.seed),
             original.events, result.after.events, original.plan.size(), result.after.faults,
             result.after.brokers, result.after.messages, result.after.virtual_ns, result.tries, ms,
-            result.finished));
+            result.finished, fmt::join(settings, ",")));
     }
-    say(faults_text(result));
+    say(kept_text(result));
     if (!original.judgement.anomalies.empty() && written->judgement.anomalies.empty()) {
         say("  it breaks the same rule, but only the original run shows the damage to clients\n");
     }
     if (result.scenario.run.settle != subject.scenario.run.settle) {
-        say("  it fails in this way only with a short run.settle: remove that once the bug is "
-            "fixed\n");
+        say("  it needs its short run.settle to fail in this way and to stay short: remove that "
+            "once the bug is fixed\n");
     }
     say(fmt::format("{}: {} tries in {}.{} s\n  from {}\n  to   {}\n{}",
                     result.finished ? "shrunk" : "stopped early, the best result so far is kept",

@@ -14,7 +14,7 @@ struct ShrinkCommand {
     std::string subject;                // a bundle, or a scenario
     std::optional<std::uint64_t> seed;  // required if the subject is a scenario
     std::string out;                    // the file; empty: shrunk.json in the bundle
-    std::int64_t budget_seconds = 60;
+    std::int64_t budget_ns = 60'000'000'000;
     bool json = false;
 };
 /// Exit codes: 0 if the file was written and fails as the original does; 130 if it was written

@@ -146,9 +146,10 @@ std::string page_of(const BundleOf& of, const RunResult& result, const reports::
         headline = result.inconclusive_reasons.front();
     }
     bool const is_harmless = result.judged && result.judgement.anomalies.empty();
-    return reports::run_page(reports::RunPage{
-        repro, timeline, result.diagnosis, story, report_text(result), subject, headline,
-        extras.futures, extras.suspects, is_harmless, excuses_of(result)});
+    return reports::run_page(
+        reports::RunPage{repro, timeline, result.diagnosis, story, report_text(result), subject,
+                         headline, extras.futures, extras.suspects, is_harmless, excuses_of(result),
+                         result.send_rates, result.ack_gap});
 }
 
 namespace {
@@ -224,6 +225,7 @@ tl::expected<std::string, std::string> write_bundle(const std::string& root, con
     options.history_bytes_max = bundle_bytes_max;
     options.excerpt.emplace();
     options.full_report = true;
+    options.find_needed_faults = !of.repro_only;
     options.plan = of.plan;
     RunResult const result = run_once(of.scenario, of.seed, options);
 

@@ -10,6 +10,7 @@
 #include "reports/judge/check.h"
 #include "reports/judge/group_report.h"
 #include "reports/results/groups.h"
+#include "reports/terms/rules.h"
 #include "sim/planted/mutant.h"
 #include "sim/planted/source_id.h"
 
@@ -88,7 +89,27 @@ std::string excuse_text(const std::vector<std::string>& excuses) {
     return text;
 }
 
+/// A line with the sentence of each rule, once.
+std::string legend_text(const std::vector<std::string_view>& ids) {
+    std::string text;
+    for (auto id = ids.begin(); id != ids.end(); ++id) {
+        std::string const sentence = reports::sentence_of_rule(*id);
+        if (!sentence.empty() && std::find(ids.begin(), id, *id) == id) {
+            broker::append_text(text, "  {} means: {}\n", *id, sentence);
+        }
+    }
+    return text;
+}
+
 }  // namespace
+
+std::string ack_gap_line(const RunResult& result, std::string_view indent) {
+    const reports::AckGap& gap = result.ack_gap;
+    return gap.partition.empty()
+               ? ""
+               : fmt::format("{}longest time without an acknowledgement: {}, in {} from {} on\n",
+                             indent, seconds(gap.length_ns()), gap.partition, seconds(gap.from_ns));
+}
 
 std::vector<std::string> excuses_of(const RunResult& result, std::size_t outages_max) {
     std::vector<std::string> lines;
@@ -174,7 +195,8 @@ std::string seed_line(const RunResult& result, std::uint64_t scenario_hash) {
         "\"wall_ns\":{},\"attempts\":{},\"acked\":{},\"failed\":{},\"unknown\":{},\"unique\":{},"
         "\"lost\":{},\"duplicated\":{},\"phantom\":{},\"asked\":{},\"never_sent\":{},\"budget_"
         "exceeded\":{},\"faults\":{{{}}},"
-        "\"probes\":[{}],\"checks\":{},\"metrics\":{},\"symptoms\":{},\"resembles\":{}{}}}",
+        "\"probes\":[{}],\"checks\":{},\"metrics\":{},\"symptoms\":{},\"resembles\":{},"
+        "\"ack_gap_ns\":{}{}}}",
         json_quoted(result.scenario), scenario_hash, source_id().source,
         json_quoted(planted_mutant()), seed_text(result.seed), name_of(result.verdict),
         quoted_list(result.violated), json_quoted(result.signature),
@@ -184,6 +206,7 @@ std::string seed_line(const RunResult& result, std::uint64_t scenario_hash) {
         result.asked, result.never_sent, quoted_list(excesses), faults, probes,
         checks_json(result.check_counts()), metrics_json(result.metrics),
         quoted_list(result.symptom_names()), quoted_list(result.resemblances()),
+        result.ack_gap.length_ns(),
         groups.empty() ? "" : ",\"consumer_groups\":" + reports::groups_json(groups));
 }
 
@@ -207,11 +230,14 @@ std::string report_text(const RunResult& result) {
                             violation.event, seconds(violation.time.nanoseconds()), violation.node,
                             violation.incarnation, violation.text,
                             violation.times > 1 ? fmt::format(" ({} times)", violation.times) : "");
+        text += reports::exhibit_text(violation.exhibit, "    ");
     }
     text += excuse_text(excuses_of(result, SIZE_MAX));
     if (result.stuck) {
         broker::append_text(text, "  STUCK {}: {}\n", result.stuck->id, result.stuck->text);
+        text += reports::exhibit_text(result.stuck->exhibit, "    ");
     }
+    text += ack_gap_line(result, "  ");
     if (result.judged) {
         text += "the judge, by the history of the clients alone:\n" +
                 reports::report_text(result.judgement, result.trust);
@@ -309,7 +335,7 @@ std::string failure_sentence(const RunResult& result) {
 
 namespace {
 
-/// Lists, with counts, the probes that were reached only by the broker process that broke the first
+/// Lists the rarest probes that were reached only by the broker process that broke the first
 /// rule: a bug often shows in code that no other broker ran.
 std::string probes_alone(const RunResult& result) {
     if (result.violations.empty()) {
@@ -319,7 +345,7 @@ std::string probes_alone(const RunResult& result) {
     auto const is_its_own = [&](const NodeLife& life) {
         return life.node == first.node && life.incarnation == first.incarnation;
     };
-    std::string text;
+    std::vector<std::pair<std::uint64_t, std::size_t>> alone;  // count and probe
     for (std::size_t i = 0; i < broker::probe_count; ++i) {
         auto const probe = static_cast<broker::Probe>(i);
         std::uint64_t own = 0;
@@ -328,13 +354,21 @@ std::string probes_alone(const RunResult& result) {
             (is_its_own(life) ? own : others) += life.probes.count(probe);
         }
         if (own > 0 && others == 0) {
-            broker::append_text(text, "{} {} ({})", text.empty() ? "" : ",", broker::probe_names[i],
-                                own);
+            alone.emplace_back(own, i);
         }
     }
-    return text.empty() ? ""
-                        : fmt::format("only n{}/{} reached these probes:{}\n", first.node,
-                                      first.incarnation, text);
+    constexpr std::size_t listed_max = 8;
+    std::ranges::sort(alone);
+    std::string text;
+    for (const auto& [count, i] : std::span{alone}.first(std::min(alone.size(), listed_max))) {
+        broker::append_text(text, "  {} ({}): {}\n", broker::probe_names[i], count,
+                            broker::probe_meanings[i]);
+    }
+    return text.empty()
+               ? ""
+               : fmt::format("only n{}/{} reached these probes{}:\n{}", first.node,
+                             first.incarnation,
+                             alone.size() > listed_max ? ", and more frequent ones" : "", text);
 }
 
 }  // namespace
@@ -424,15 +458,27 @@ std::string verdict_text(const RunResult& result) {
             broker::append_text(text, "  group {}\n", reports::account_text(group));
         }
     }
+    if (result.verdict == RunVerdict::pass) {
+        text += ack_gap_line(result, "  ");
+    }
     text += excuse_text(excuses_of(result));
     constexpr std::size_t shown_max = 3;
+    std::vector<std::string_view> rules;  // whose ids this text prints
+    if (!result.violated.empty()) {
+        rules.push_back(result.violated.front());
+    }
     for (std::size_t i = 0; i < std::min(result.violations.size(), shown_max); ++i) {
         const Violation& violation = result.violations[i];
         broker::append_text(text, "  {} at event {}, {}: {}\n", violation.id, violation.event,
                             seconds(violation.time.nanoseconds()), violation.text);
+        text += i == 0 ? reports::exhibit_text(violation.exhibit, "    ") : "";
+        rules.push_back(violation.id);
     }
     if (result.stuck) {
         broker::append_text(text, "  STUCK {}: {}\n", result.stuck->id, result.stuck->text);
+        text +=
+            result.violations.empty() ? reports::exhibit_text(result.stuck->exhibit, "    ") : "";
+        rules.push_back(result.stuck->id);
     }
     if (!result.judgement.anomalies.empty()) {
         const reports::Finding& first = result.judgement.anomalies.front();
@@ -440,7 +486,9 @@ std::string verdict_text(const RunResult& result) {
         broker::append_text(text, "  {} {}: {}{}\n", reports::code_name(first.code), same,
                             reports::in_words(first),
                             same > 1 ? fmt::format(" (and {} more)", same - 1) : "");
+        rules.push_back(reports::code_name(first.code));
     }
+    text += result.diagnosis.needed ? reports::needed_text(*result.diagnosis.needed, "  ") : "";
     if (!result.diagnosis.why.empty()) {
         broker::append_text(text, "  {} {}\n", result.diagnosis.group ? "before:" : "because",
                             result.diagnosis.why);
@@ -451,6 +499,7 @@ std::string verdict_text(const RunResult& result) {
     if (!result.diagnosis.circumstances.empty()) {
         broker::append_text(text, "  circumstances: {}\n", result.diagnosis.circumstances);
     }
+    text += legend_text(rules);
     if (!result.signature.empty()) {
         broker::append_text(text, "  signature {}\n", result.signature);
     }

@@ -24,6 +24,9 @@ std::string headline_of(const RunResult& result);
 /// verdict.
 std::vector<std::string> excuses_of(const RunResult& result, std::size_t outages_max = 2);
 
+/// The longest time without an acknowledgement, as a line; empty if no message waited for one.
+std::string ack_gap_line(const RunResult& result, std::string_view indent);
+
 /// A run in a few lines: verdict, what clients lost, the violated rules, and why.
 std::string verdict_text(const RunResult& result);
 

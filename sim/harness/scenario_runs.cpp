@@ -90,6 +90,7 @@ std::vector<std::uint64_t> seeds_of(const Scenario& scenario, std::optional<std:
     for (std::uint64_t k = 0; k < runs; ++k) {
         add(broker::mix64(seed.value_or(0) + k));
     }
+    seeds.resize(std::max<std::size_t>(count.value_or(seeds.size()), pinned.size()));
     return seeds;
 }
 
@@ -145,12 +146,14 @@ RunResult run_named(const Scenario& scenario, std::uint64_t seed, const RunOptio
 RunResult run_timed(const Scenario& scenario, std::uint64_t seed, const RunOptions& options,
                     const RunLimit& limit) {
     std::int64_t const began = wall_clock_ns();
+    std::int64_t const began_cpu_ns = cpu_ns();
     RunTimer timer{seed, std::min(scenario.run.wall_limit.nanoseconds(), limit.cpu_ns),
                    RunTimer::AtLimit::end_run, limit.stop};
     RunOptions watched = options;
     watched.watch = &timer;
     RunResult result = run_named(scenario, seed, watched);
     result.wall_ns = wall_clock_ns() - began;
+    result.cpu_ns = cpu_ns() - began_cpu_ns;
     if (result.ended_by_watch && result.verdict == RunVerdict::fail) {
         result.signature =
             reports::unseen_signature(planted_mutant(), result.violated.front(), "hang.wall_limit");
@@ -178,54 +181,43 @@ RunResult hung_run(const Scenario& scenario, const Hang& hang) {
 }
 
 ScenarioOutcome run_seeds(const Scenario& scenario, const std::vector<std::uint64_t>& seeds,
-                          const std::function<std::optional<RunResult>(std::uint64_t seed)>& run,
+                          const std::function<std::optional<SeedOutcome>(std::size_t place)>& run,
                           const RunOptions& options,
-                          const std::function<bool(const RunResult&)>& on_result) {
+                          const std::function<bool(const SeedOutcome&)>& on_result) {
     ScenarioOutcome outcome;
     std::set<std::string> hit;
     bool has_faults = false;
     bool has_effect = false;
-    for (std::uint64_t const seed : seeds) {
-        std::optional<RunResult> const one = run(seed);
+    for (std::size_t place = 0; place < seeds.size(); ++place) {
+        std::optional<SeedOutcome> const one = run(place);
         if (!one) {
             break;
         }
-        const RunResult& result = *one;
+        const reports::SeedResult& result = one->result;
         ++outcome.runs;
-        has_faults = has_faults || !result.plan.empty();
-        has_effect = has_effect || std::ranges::any_of(
-                                       result.fault_counts,
-                                       [](const FaultCount& count) { return count.effective > 0; });
-        outcome.beyond += result.excesses.empty() ? 0U : 1U;
-        outcome.unavailable += result.excuses.empty() ? 0U : 1U;
+        has_faults = has_faults || one->has_faults;
+        has_effect = has_effect || std::ranges::any_of(result.faults, [](const auto& kind) {
+                         return kind.second.effective > 0;
+                     });
+        outcome.beyond += one->is_beyond_budget ? 1U : 0U;
+        outcome.unavailable += one->is_unavailable ? 1U : 0U;
         outcome.events += result.events;
         outcome.virtual_ns += result.virtual_ns;
         outcome.wall_ns += result.wall_ns;
-        outcome.acked += static_cast<std::uint64_t>(result.judgement.sums.acked);
+        outcome.acked += static_cast<std::uint64_t>(result.acked);
         outcome.asked += result.asked;
         outcome.never_sent += result.never_sent;
-        switch (result.verdict) {
-            case RunVerdict::pass:
-                ++outcome.passed;
-                break;
-            case RunVerdict::fail:
-                ++outcome.failed;
-                break;
-            case RunVerdict::void_run:
-                ++outcome.voided;
-                break;
-            case RunVerdict::inconclusive:
-                ++outcome.inconclusive;
-                break;
-        }
-        if (scenario.expect.kind != ExpectSpec::Kind::holds &&
-            is_expected(scenario, options, result)) {
+        outcome.passed += result.verdict == name_of(RunVerdict::pass) ? 1U : 0U;
+        outcome.failed += result.verdict == name_of(RunVerdict::fail) ? 1U : 0U;
+        outcome.voided += result.verdict == name_of(RunVerdict::void_run) ? 1U : 0U;
+        outcome.inconclusive += result.verdict == name_of(RunVerdict::inconclusive) ? 1U : 0U;
+        if (scenario.expect.kind != ExpectSpec::Kind::holds && result.expected) {
             ++outcome.found;
         }
-        for (std::uint32_t const place : sometimes_reached(scenario, result)) {
-            hit.insert(scenario.expect.sometimes[place]);
+        for (std::uint32_t const index : result.sometimes) {
+            hit.insert(scenario.expect.sometimes[index]);
         }
-        if (!on_result(result)) {
+        if (!on_result(*one)) {
             break;
         }
     }

@@ -1,6 +1,7 @@
 // Runs a scenario over its seeds and compares the results with what the file expects.
 #pragma once
 
+#include "sim/harness/seed_outcome.h"
 #include "sim/process/exit_code.h"
 #include "sim/process/stop_signal.h"
 #include "sim/process/watched_process.h"
@@ -17,7 +18,7 @@ namespace brokersim {
 
 /// The seeds to run for a scenario: from the arguments, from the list in its file, or derived from
 /// a counter. Unless `seed` is given, the pinned seeds of its regressions come first, each only
-/// once.
+/// once, and all of them. They count towards `count`.
 std::vector<std::uint64_t> seeds_of(const Scenario& scenario, std::optional<std::uint64_t> seed,
                                     std::optional<std::uint64_t> count);
 
@@ -69,11 +70,11 @@ RunResult run_timed(const Scenario& scenario, std::uint64_t seed, const RunOptio
 /// The result of a run that was stopped in an event that does not end.
 RunResult hung_run(const Scenario& scenario, const Hang& hang);
 
-/// Calls `run` with every seed, until it returns nothing. on_result: receives each result, in
-/// order; returns false to stop.
+/// Calls `run` with the place of every seed, until it returns nothing. on_result: receives each
+/// result, in order; returns false to stop.
 ScenarioOutcome run_seeds(const Scenario& scenario, const std::vector<std::uint64_t>& seeds,
-                          const std::function<std::optional<RunResult>(std::uint64_t seed)>& run,
+                          const std::function<std::optional<SeedOutcome>(std::size_t place)>& run,
                           const RunOptions& options,
-                          const std::function<bool(const RunResult&)>& on_result);
+                          const std::function<bool(const SeedOutcome&)>& on_result);
 
 }  // namespace brokersim

@@ -186,18 +186,6 @@ bool has_bundles_below(const std::string& folder) {
     return !below.empty();
 }
 
-/// Prints why `name`, which is not a bundle, cannot run without a seed, and returns the exit code.
-ExitCode refuse_without_seed(const std::string& name, const std::string& path, bool json) {
-    if (has_bundles_below(name)) {
-        return ExitCode::usage;
-    }
-    if (!load_scenario(path, json)) {
-        return ExitCode::scenario;
-    }
-    say(fmt::format("brokersim: {} is a scenario, not a bundle: it needs --seed\n", name));
-    return ExitCode::usage;
-}
-
 }  // namespace
 
 std::string Subject::reproducing_path() const {
@@ -266,18 +254,22 @@ tl::expected<Subject, ExitCode> find_subject(const std::string& name,
         say(fmt::format("brokersim: {} is {}\n", name, other));
         return tl::unexpected(ExitCode::usage);
     }
-    if (!seed) {
-        return tl::unexpected(refuse_without_seed(name, found.paths.front(), json));
+    if (!seed && has_bundles_below(name)) {
+        return tl::unexpected(ExitCode::usage);
     }
     std::optional<Scenario> scenario = load_scenario(found.paths.front(), json);
     if (!scenario) {
         return tl::unexpected(ExitCode::scenario);
     }
+    if (!seed && scenario->run.seed_list.size() != 1) {
+        say(fmt::format("brokersim: {} is a scenario, not a bundle: it needs --seed\n", name));
+        return tl::unexpected(ExitCode::usage);
+    }
     tell_first_child(found.paths.front());
     Subject subject;
     subject.json = json;
+    subject.seed = seed ? *seed : scenario->run.seed_list.front();
     subject.scenario = std::move(*scenario);
-    subject.seed = *seed;
     subject.name = found.paths.front();
     return subject;
 }

@@ -115,7 +115,7 @@ public:
         text += scenario_.expect.kind == ExpectSpec::Kind::holds
                     ? ""
                     : fmt::format("  found as expected in {}", outcome_.found);
-        text += outcome_.never_sent > 0 ? fmt::format("  {} of {} messages never sent",
+        text += outcome_.never_sent > 0 ? fmt::format("  no time to send {} of {} messages",
                                                       outcome_.never_sent, outcome_.asked)
                                         : "";
         text +=
@@ -282,7 +282,8 @@ private:
         std::string const report = live_report(played);
         if (kept && !(write_file(folder + "/history.jsonl", played.history) &&
                       write_file(folder + "/timeline.txt", played.timeline) &&
-                      write_file(folder + "/report.txt", report))) {
+                      write_file(folder + "/report.txt", report) &&
+                      write_file(folder + "/report.html", live_page(played)))) {
             throw LiveError{ExitCode::environment, folder + " cannot be written"};
         }
         if (!kept) {

@@ -252,6 +252,8 @@ private:
         }
         result.violations.insert(result.violations.end(), of_logs.list().begin(),
                                  of_logs.list().end());
+        collect_ack_gap(round_.scenario.expect, history, result);
+        result.send_rates = reports::send_rates(history);
         collect_violated(result);
         bool const has_probes = std::any_of(
             result.lives.begin(), result.lives.end(),

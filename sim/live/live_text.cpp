@@ -2,10 +2,15 @@
 #include "sim/live/live_text.h"
 
 #include "broker_core/base/append_text.h"
+#include "files/escape.h"
 #include "reports/judge/check.h"
+#include "reports/pages/client_chart.h"
+#include "reports/pages/page.h"
 #include "sim/harness/run_text.h"
 
 #include <fmt/format.h>
+
+#include <algorithm>
 
 namespace brokersim {
 
@@ -33,7 +38,11 @@ std::string sums_text(const LiveSums& sums) {
 
 std::string remarks_text(const LiveOutcome& outcome) {
     const std::string& final_read = outcome.result.trust.final_read;
-    return (final_read.empty() ? "" : fmt::format("  ({})", final_read)) +
+    const reports::AckGap& gap = outcome.result.ack_gap;
+    return (gap.partition.empty()
+                ? ""
+                : fmt::format("  {} ms without an ack at most", gap.length_ns() / 1'000'000)) +
+           (final_read.empty() ? "" : fmt::format("  ({})", final_read)) +
            (outcome.had_failover == false ? "  (no failover: no leader changed)" : "");
 }
 
@@ -43,6 +52,27 @@ std::string round_line(const LiveOutcome& outcome, std::uint64_t scenario_hash) 
         line.insert(line.rfind('}'), fmt::format(R"(,"failover":{})", *outcome.had_failover));
     }
     return line;
+}
+
+std::string live_page(const LiveOutcome& outcome) {
+    const RunResult& result = outcome.result;
+    std::vector<reports::FaultMark> marks;
+    for (const FaultLine& fault : result.faults) {
+        auto const planned = std::ranges::find(result.plan, fault.id, &Element::id);
+        if (fault.fate == ElementFate::effective && planned != result.plan.end()) {
+            marks.push_back({fmt::format("{} {}", name_of(fault.kind), fault.target),
+                             fault.fired_at.nanoseconds(),
+                             (fault.fired_at + planned->lasts.value_or(Duration{})).nanoseconds()});
+        }
+    }
+    std::ranges::stable_sort(marks, {}, &reports::FaultMark::from_ns);
+    std::string const title = fmt::format("{} on real brokers", result.scenario);
+    return reports::html_page(
+        title, fmt::format("<h1><span class=\"verdict {}\">{}</span> {}</h1>\n",
+                           result.verdict == RunVerdict::pass ? "good" : "bad",
+                           name_of(result.verdict), escape_xml(title)) +
+                   reports::client_section(result.send_rates, result.ack_gap, marks) +
+                   reports::html_section("Report", reports::html_text(live_report(outcome))));
 }
 
 std::string live_report(const LiveOutcome& outcome) {
@@ -65,6 +95,7 @@ std::string live_report(const LiveOutcome& outcome) {
     if (result.stuck) {
         broker::append_text(text, "  STUCK {}: {}\n", result.stuck->id, result.stuck->text);
     }
+    text += ack_gap_line(result, "  ");
     if (result.judged) {
         bool const differs = result.judgement.verdict == reports::Verdict::pass &&
                              result.verdict != RunVerdict::pass;

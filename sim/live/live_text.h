@@ -30,5 +30,7 @@ std::string remarks_text(const LiveOutcome& outcome);
 /// The round's JSON line, as for a simulated seed. For a scenario about a failover it also has the
 /// field `failover`.
 std::string round_line(const LiveOutcome& outcome, std::uint64_t scenario_hash);
+/// The report as a page, with a chart of latency, throughput and faults.
+std::string live_page(const LiveOutcome& outcome);
 
 }  // namespace brokersim

@@ -48,14 +48,9 @@ std::string gaps_line(const broker::Probes& real, const std::string& text) {
     broker::Probes simulated;
     RunOptions options;
     options.diagnose = false;
-    auto const run = [&](std::uint64_t seed) { return run_timed(*scenario, seed, options); };
-    run_seeds(*scenario, seeds_of(*scenario, 0, against.seeds), run, options,
-              [&simulated](const RunResult& result) {
-                  for (const NodeLife& life : result.lives) {
-                      simulated.add(life.probes);
-                  }
-                  return true;
-              });
+    for (std::uint64_t const seed : seeds_of(*scenario, 0, against.seeds)) {
+        simulated.add(outcome_of(*scenario, options, run_timed(*scenario, seed, options)).probes);
+    }
     std::vector<std::string_view> gaps;
     for (std::size_t i = 0; i < broker::probe_count; ++i) {
         auto const probe = static_cast<broker::Probe>(i);

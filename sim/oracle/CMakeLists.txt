@@ -25,5 +25,5 @@ brokersim_library(brokersim_oracle brokersim::oracle SIM_HEADERS
             invariants/snapshot_rules.cpp invariants/successors.cpp invariants/violation.cpp
             post_mortem/mechanism.cpp post_mortem/post_mortem.cpp post_mortem/producers.cpp
             post_mortem/recovery.cpp post_mortem/standstill.cpp post_mortem/step.cpp
-            post_mortem/storage.cpp post_mortem/symptoms.cpp
+            post_mortem/storage.cpp post_mortem/symptoms.cpp post_mortem/wrong_answer.cpp
     LINK brokersim::clients)

@@ -33,4 +33,8 @@ const char* planted_name() {
     return name.c_str();
 }
 
+bool is_planted(std::string_view name) {
+    return name == planted_name();
+}
+
 }  // namespace brokersim

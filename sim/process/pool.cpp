@@ -20,11 +20,11 @@ public:
     using OnLoss = std::function<std::string(std::uint64_t number, const ProcessEnd& end)>;
     enum class Caller : std::uint8_t { waits, takes_a_share };
 
-    TaskPool(std::uint64_t count, Task task, OnLoss on_loss)
+    TaskPool(std::uint64_t count, Task task, OnLoss on_loss, std::uint32_t jobs = 0)
         : task_{std::move(task)},
           on_loss_{std::move(on_loss)},
           answers_(count),
-          shares_(std::min<std::uint64_t>(count, count_workers().workers)) {
+          shares_(std::min<std::uint64_t>(count, jobs > 0 ? jobs : count_workers().workers)) {
         for (std::size_t i = 0; i < shares_.size(); ++i) {
             shares_[i].next = i;
         }
@@ -141,6 +141,13 @@ std::vector<std::string> run_isolated(std::uint64_t count, const IsolatedRun& ru
         return run(number, timer);
     };
     return TaskPool{count, task, answer_of_lost_run}.run(TaskPool::Caller::waits, &stop);
+}
+
+std::vector<std::string> run_tasks(std::uint64_t count,
+                                   const std::function<std::string(std::uint64_t)>& task,
+                                   std::uint32_t jobs, const StopSignal& stop) {
+    auto const on_loss = [](std::uint64_t, const ProcessEnd&) { return std::string{}; };
+    return TaskPool{count, task, on_loss, jobs}.run(TaskPool::Caller::waits, &stop);
 }
 
 std::uint64_t sum_on_all_cores(std::uint64_t count,

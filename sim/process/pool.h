@@ -29,6 +29,12 @@ using IsolatedRun = std::function<std::string(std::uint64_t number, RunWatch& wa
 std::vector<std::string> run_isolated(std::uint64_t count, const IsolatedRun& run,
                                       std::int64_t limit_ns, const StopSignal& stop);
 
+/// Like run_isolated(), in `jobs` processes, for tasks that time their own runs. The answer of a
+/// task whose process hangs, dies or cannot start is empty.
+std::vector<std::string> run_tasks(std::uint64_t count,
+                                   const std::function<std::string(std::uint64_t)>& task,
+                                   std::uint32_t jobs, const StopSignal& stop);
+
 /// Returns value(0) + .. + value(count - 1), computed in parallel processes. The calling process
 /// computes a part itself, and also each value whose process dies or cannot start.
 std::uint64_t sum_on_all_cores(std::uint64_t count,

@@ -104,9 +104,18 @@ bool Candidates::attempt(const Scenario& candidate, Grow grow) {
     return attempt_batches(candidate, {Seeds{seed_}, seeds_after(seed_, others)}, grow);
 }
 
+ShrinkSize Candidates::longest() const {
+    // The first candidate only has the drawn faults as a script, which may cost a few events.
+    if (!options_.original || run_.events == 0) {
+        return {.events = UINT64_MAX - 1, .virtual_ns = INT64_MAX};
+    }
+    return {.events = std::max(options_.original->events, run_.events),
+            .virtual_ns = std::max(options_.original->virtual_ns, run_.virtual_ns)};
+}
+
 RunResult Candidates::run_within(const Scenario& scenario, std::uint64_t seed, Grow grow,
                                  reports::Timeline* timeline) const {
-    AttemptWatch watch{grow == Grow::no ? run_.events : UINT64_MAX, other_rules_};
+    AttemptWatch watch{grow == Grow::no ? run_.events : longest().events + 1, other_rules_};
     RunOptions options;
     options.watch = &watch;
     options.excerpt.emplace();
@@ -121,7 +130,7 @@ Candidates::Match Candidates::match(const Scenario& scenario, std::uint64_t seed
     // than a second run for the diagnosis.
     std::optional<reports::Timeline> timeline;
     run = run_within(scenario, seed, grow, seed == seed_ ? &timeline.emplace() : nullptr);
-    if (!has_failed(run)) {
+    if (!has_failed(run) || run.virtual_ns > longest().virtual_ns) {
         return Match::none;
     }
     // Skips a failure under a rule that already has an example, because a diagnosis costs more

@@ -23,7 +23,7 @@ public:
     Candidates(std::uint64_t seed, std::string signature, const ShrinkOptions& options,
                ShrinkResult& result);
 
-    /// Whether a candidate may take more events than the best one so far.
+    /// Whether a candidate may take more events than the best one so far, up to the original's.
     enum class Grow : std::uint8_t { no, yes };
     /// Runs `candidate`, and keeps it if it fails in the same way. A smaller scenario draws other
     /// random values, so a few other seeds are tried too; later candidates use the seed that
@@ -47,6 +47,8 @@ private:
     /// The candidate after writing and parsing it. Empty if it is invalid, for example because it
     /// refers to a removed part.
     [[nodiscard]] std::optional<Scenario> as_read(const Scenario& candidate) const;
+    /// The events and the virtual time that no candidate may exceed.
+    [[nodiscard]] ShrinkSize longest() const;
     /// Plays a candidate. With Grow::no, ends it once it takes more events than the best one.
     /// timeline: receives the story of the run; may be nullptr.
     [[nodiscard]] RunResult run_within(const Scenario& scenario, std::uint64_t seed, Grow grow,

@@ -5,6 +5,7 @@
 #include "reports/diagnosis/explain.h"
 #include "reports/diagnosis/lanes.h"
 #include "reports/judge/check.h"
+#include "sim/run/needed_faults.h"
 #include "sim/run/play.h"
 
 #include <fmt/core.h>
@@ -37,9 +38,11 @@ reports::Failure failure_of(const Scenario& scenario, const RunResult& result) {
         failure.partition = first.partition;
         failure.index = first.index;
         failure.text = first.text;
+        failure.exhibit = first.exhibit;
     } else if (result.stuck && result.stuck->id == failure.violated) {
         failure.stuck_phase = "settle";
         failure.text = result.stuck->text;
+        failure.exhibit = result.stuck->exhibit;
         failure.stuck_event = result.stuck->event;
         failure.stuck_ns = result.stuck->at.nanoseconds();
     } else if (failure.violated == "L5") {
@@ -80,14 +83,37 @@ private:
     bool is_violated_ = false;
 };
 
-/// Whether the run fails first with this rule.
-bool fails_with(const Scenario& scenario, std::uint64_t seed, RunOptions options,
-                std::string_view rule) {
+/// Plays the run up to its first violation, or else to its end.
+RunResult play_until_violation(const Scenario& scenario, std::uint64_t seed, RunOptions options) {
     UntilViolation watch;
     // Without invariants a result lists no violations, although some rules are still checked.
     options.watch = options.checks.invariants ? &watch : nullptr;
-    RunResult const run = play(scenario, seed, options, nullptr);
+    return play(scenario, seed, options, nullptr);
+}
+
+bool fails_first_with(const RunResult& run, std::string_view rule) {
     return (run.ended_by_watch || run.verdict == RunVerdict::fail) && run.violated.front() == rule;
+}
+
+/// Whether the failure is a lack of progress.
+bool has_stalled(const RunResult& result) {
+    const std::string& rule = result.violated.front();
+    return (result.stuck && result.stuck->id == rule) || rule == name_of(Rule::l12) ||
+           result.diagnosis.exhibit.kind == reports::Exhibit::Kind::replicas;
+}
+
+/// Gives an event to each violation that was found in the history, and so has only a time.
+void date_violations(const StoryRecord& story, RunResult& result) {
+    for (Violation& violation : result.violations) {
+        if (violation.event > 0) {
+            continue;
+        }
+        story.rungs.for_each([&](const reports::Rung& rung) {
+            if (violation.event == 0 || rung.time_ns <= violation.time.nanoseconds()) {
+                violation.event = rung.event;
+            }
+        });
+    }
 }
 
 reports::Moment& mark(reports::Timeline& timeline, std::uint64_t event, std::int64_t time_ns,
@@ -138,7 +164,8 @@ void mark_violations(const RunResult& result, reports::Timeline& timeline) {
     }
     if (result.stuck) {
         mark(timeline, result.stuck->event, result.stuck->at.nanoseconds(),
-             result.stuck->id + ": " + result.stuck->text);
+             result.stuck->id + ": " + result.stuck->text)
+            .partition = result.stuck->partition.value_or(broker::PartitionId{}).value();
     }
 }
 
@@ -184,9 +211,9 @@ reports::Timeline excerpt_for(const Scenario& scenario, const RunResult& result,
     return excerpt_of(story, event, messages);
 }
 
-reports::Timeline timeline_of(const Scenario& scenario, const RunResult& result,
-                              const StoryRecord& story,
+reports::Timeline timeline_of(const Scenario& scenario, RunResult& result, const StoryRecord& story,
                               const std::optional<ExcerptOptions>& excerpt) {
+    date_violations(story, result);
     reports::Timeline timeline = excerpt && rows_of(story) >= excerpt->rows_min
                                      ? excerpt_for(scenario, result, story, *excerpt)
                                      : whole_timeline(story);
@@ -202,7 +229,24 @@ std::pair<RunResult, StoryRecord> play_with_story(const Scenario& scenario, std:
     return {std::move(result), story.take()};
 }
 
+void set_needed_faults(const Scenario& scenario, const RunOptions& options,
+                       const reports::Timeline& timeline, RunResult& result) {
+    auto const fails = [&](const std::vector<Element>& plan, std::uint64_t& events) {
+        RunResult const run = play_until_violation(scenario, result.seed, like(options, plan));
+        events += run.events;
+        return fails_first_with(run, result.violated.front());
+    };
+    result.diagnosis.needed = find_needed_faults(result, timeline, fails);
+}
+
 }  // namespace
+
+void add_needed_faults(const Scenario& scenario, const RunOptions& options, RunResult& result) {
+    if (result.verdict == RunVerdict::fail && !result.ended_by_watch && has_stalled(result)) {
+        set_needed_faults(scenario, options, observe(scenario, result.seed, options, result),
+                          result);
+    }
+}
 
 RunResult play_observed(const Scenario& scenario, std::uint64_t seed, const RunOptions& options,
                         StoryDetail detail, reports::Timeline& timeline) {
@@ -212,7 +256,7 @@ RunResult play_observed(const Scenario& scenario, std::uint64_t seed, const RunO
 }
 
 reports::Timeline observe(const Scenario& scenario, std::uint64_t seed, const RunOptions& options,
-                          const RunResult& result) {
+                          RunResult& result) {
     RunOptions again = like(options, result.plan);
     again.judge = false;  // `result` already holds the judge's verdict
     return timeline_of(scenario, result,
@@ -233,7 +277,8 @@ void find_signature(const Scenario& scenario, std::uint64_t seed, const RunOptio
             FaultKind const kind = named->kind;
             std::erase_if(rest, [=](const Element& element) { return element.kind == kind; });
         }
-        if (fails_with(scenario, seed, like(options, rest), failure.violated)) {
+        if (fails_first_with(play_until_violation(scenario, seed, like(options, rest)),
+                             failure.violated)) {
             reports::leave_out_fault(result.diagnosis, failure);
         }
     }
@@ -250,6 +295,9 @@ void diagnose(const Scenario& scenario, std::uint64_t seed, const RunOptions& op
             fmt::format(" (message {})", timeline.message_id(result.diagnosis.messages.front()));
     }
     result.diagnosis.mechanism = mechanism_text(result);
+    if (options.find_needed_faults && has_stalled(result)) {
+        set_needed_faults(scenario, options, timeline, result);
+    }
     mark_anomaly(result, timeline);
     result.diagnosis.lanes = reports::lanes_before_failure(timeline);
 }

@@ -10,9 +10,10 @@ namespace brokersim {
 /// story says which faults were effective, and where rules were violated.
 RunResult play_observed(const Scenario& scenario, std::uint64_t seed, const RunOptions& options,
                         StoryDetail detail, reports::Timeline& timeline);
-/// Plays the failed run again, observed. Returns its story; of a long run, an excerpt.
+/// Plays the failed run again, observed. Returns its story; of a long run, an excerpt. Sets
+/// the event of each violation that has only a time.
 reports::Timeline observe(const Scenario& scenario, std::uint64_t seed, const RunOptions& options,
-                          const RunResult& result);
+                          RunResult& result);
 
 /// Sets the signature of the result. It names the kind of fault that the failure needs. That is
 /// tested by playing the run without this kind, because one fault can often replace another.
@@ -21,5 +22,7 @@ void find_signature(const Scenario& scenario, std::uint64_t seed, const RunOptio
 /// Sets the signature, and the diagnosis that explains it to people.
 void diagnose(const Scenario& scenario, std::uint64_t seed, const RunOptions& options,
               reports::Timeline& timeline, RunResult& result);
+/// Does for a diagnosed run what RunOptions::find_needed_faults would have done.
+void add_needed_faults(const Scenario& scenario, const RunOptions& options, RunResult& result);
 
 }  // namespace brokersim

@@ -136,6 +136,12 @@ RunResult play(const Scenario& scenario, std::uint64_t seed, const RunOptions& o
             "a simulation has only the current broker; `live --previous-brokerd` plays versions");
     }
     collect_faults(world.faults().elements(), result);
+    if (options.judge) {
+        collect_ack_gap(scenario.expect, history, result);
+    }
+    if (options.full_report) {
+        result.send_rates = reports::send_rates(history);
+    }
     collect_violated(result);
     collect_probes(scenario, config.tuning.raft.commit_before_own_sync, result);
     // A violation may explain why the world's counts differ from the history. Without one, the

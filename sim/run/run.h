@@ -4,6 +4,8 @@
 #include "broker_core/base/probes.h"
 #include "reports/diagnosis/diagnosis.h"
 #include "reports/diagnosis/timeline.h"
+#include "reports/history/ack_gap.h"
+#include "reports/history/send_rates.h"
 #include "reports/judge/check_counts.h"
 #include "reports/judge/finding.h"
 #include "reports/judge/trust.h"
@@ -96,6 +98,9 @@ struct RunResult {
     /// The failures, in order: the violations, a stuck cluster, and the anomalies of the judge.
     std::vector<Symptom> symptoms;
     std::vector<std::string> unstarted_steps = {};  // ids of workload steps that never began
+    reports::AckGap ack_gap = {};                   // the longest one
+    reports::SendRates send_rates = {};             // only with RunOptions::full_report
+    std::int64_t cpu_ns = 0;                        // measured by the caller, like wall_ns
 
     [[nodiscard]] bool violates(std::string_view property) const;
     /// The names of the symptoms: "short_write_ignored", "R9.vote", "stuck", "LOST_ACKED".
@@ -138,6 +143,8 @@ struct RunOptions {
     std::optional<ExcerptOptions> excerpt;     // limits `timeline` to an excerpt
     std::size_t history_bytes_max = SIZE_MAX;  // `history_json` stays empty if it would be longer
     std::size_t states_max = SIZE_MAX;         // the most states that `keep_states` keeps
+    /// If the cluster stalls, plays the run again with fewer faults, for Diagnosis::needed.
+    bool find_needed_faults = false;
 };
 
 /// From now on each run gets a spill file from `make`, such as TemporaryFile::make. Without this

@@ -5,10 +5,11 @@
 #include "sim/run/candidate.h"
 #include "sim/run/scripted_plan.h"
 #include "sim/run/shrink_search.h"
+#include "sim/run/shrink_settings.h"
 #include "sim/run/shrink_time.h"
 
 #include <algorithm>
-#include <initializer_list>
+#include <set>
 #include <span>
 #include <utility>
 
@@ -17,16 +18,32 @@ namespace {
 
 using Grow = Candidates::Grow;
 
-void reset_to_defaults(Candidates& candidates,
-                       std::initializer_list<Distribution WorkloadSpec::*> fields) {
-    WorkloadSpec const plain;
-    for (Distribution WorkloadSpec::* const field : fields) {
-        if (!(candidates.best().workload.*field == plain.*field)) {
-            Scenario plainer = candidates.best();
-            plainer.workload.*field = plain.*field;
-            candidates.attempt(plainer);
-        }
+/// Drops the faults that had no effect, and then whole kinds: of hundreds of drawn faults, few
+/// kinds matter.
+void reduce_kinds(Candidates& candidates) {
+    auto const attempt_without = [&](auto is_dropped) {
+        Scenario candidate = candidates.best();
+        return std::erase_if(candidate.faults.script, is_dropped) > 0 &&
+               candidates.attempt(candidate, Grow::yes);
+    };
+    attempt_without([&](const ScriptElement& element) {
+        const std::vector<FaultLine>& lines = candidates.run().faults;
+        auto const line = std::ranges::find(lines, element.id, &FaultLine::id);
+        return line != lines.end() && line->fate != ElementFate::effective;
+    });
+    std::set<FaultKind> kinds;
+    for (const ScriptElement& element : candidates.best().faults.script) {
+        kinds.insert(element.kind);
     }
+    if (kinds.size() * 2 > candidates.best().faults.script.size()) {
+        return;  // reduce_plan() is as fast
+    }
+    minimised(std::vector(kinds.begin(), kinds.end()), candidates,
+              [&](const std::vector<FaultKind>& kept) {
+                  return attempt_without([&](const ScriptElement& element) {
+                      return std::ranges::count(kept, element.kind) == 0;
+                  });
+              });
 }
 
 void reduce_plan(Candidates& candidates) {
@@ -88,7 +105,7 @@ void reduce_workload(Candidates& candidates) {
 
 void reduce_groups(Candidates& candidates) {
     RunConfig const config = draw_run(candidates.best(), candidates.seed());
-    if (config.members.empty()) {
+    if (candidates.best().workload.group.empty()) {
         return;
     }
     reduce_number(candidates, 1, std::ssize(config.groups),
@@ -99,29 +116,11 @@ void reduce_groups(Candidates& candidates) {
                   [](Scenario& scenario, std::int64_t value) {
                       scenario.workload.members = Distribution::fixed(value);
                   });
-}
-
-/// Resets the keys of members to their defaults, or drops them all if no member is left.
-void reduce_member_noise(Candidates& candidates) {
-    if (candidates.best().workload.group.empty()) {
-        return;
-    }
-    Scenario plainer = candidates.best();
-    if (plainer.workload.member_count().largest() == 0) {
+    if (candidates.best().workload.member_count().largest() == 0) {
+        Scenario plainer = candidates.best();
         plainer.workload.group.clear();
         candidates.attempt_same_seed(plainer);
-        return;
     }
-    if (plainer.workload.heartbeat_every) {
-        plainer.workload.heartbeat_every.reset();
-        candidates.attempt(plainer);
-    }
-    reset_to_defaults(
-        candidates,
-        {&WorkloadSpec::assignor, &WorkloadSpec::member_client, &WorkloadSpec::static_member,
-         &WorkloadSpec::session_timeout, &WorkloadSpec::max_poll_interval, &WorkloadSpec::commit,
-         &WorkloadSpec::commit_every, &WorkloadSpec::offset_reset, &WorkloadSpec::poll_records,
-         &WorkloadSpec::join_after, &WorkloadSpec::handling_time, &WorkloadSpec::metadata_lag});
 }
 
 void reduce_cluster(Candidates& candidates) {
@@ -155,69 +154,6 @@ void reduce_cluster(Candidates& candidates) {
     });
 }
 
-/// Resets every setting to its default that the failure does not need.
-void reduce_noise(Candidates& candidates) {
-    if (candidates.best().tuning.swarm) {
-        Scenario candidate = candidates.best();
-        candidate.tuning.swarm = false;
-        candidates.attempt(candidate, Grow::yes);
-    }
-    minimised(candidates.best().tuning.knobs, candidates,
-              [&](const std::vector<TuningSpec::Knob>& knobs) {
-                  Scenario candidate = candidates.best();
-                  candidate.tuning.knobs = knobs;
-                  return candidates.attempt(candidate, Grow::yes);
-              });
-    ClusterSpec const plain_cluster;
-    Scenario candidate = candidates.best();
-    candidate.cluster.latency = plain_cluster.latency;
-    candidate.cluster.client_latency = plain_cluster.client_latency;
-    candidate.cluster.disk_write = plain_cluster.disk_write;
-    candidate.cluster.disk_sync = plain_cluster.disk_sync;
-    candidate.cluster.disk_read.reset();
-    candidates.attempt(candidate, Grow::yes);
-    reset_to_defaults(candidates, {&WorkloadSpec::payload,
-                                   &WorkloadSpec::payload_content,
-                                   &WorkloadSpec::batch_records,
-                                   &WorkloadSpec::linger,
-                                   &WorkloadSpec::max_in_flight,
-                                   &WorkloadSpec::first_sequence,
-                                   &WorkloadSpec::timestamps,
-                                   &WorkloadSpec::record_age,
-                                   &WorkloadSpec::compression,
-                                   &WorkloadSpec::pause_for,
-                                   &WorkloadSpec::retry_backoff,
-                                   &WorkloadSpec::retry_budget,
-                                   &WorkloadSpec::request_timeout,
-                                   &WorkloadSpec::ack_timeout,
-                                   &WorkloadSpec::delivery_timeout,
-                                   &WorkloadSpec::fetch_bytes,
-                                   &WorkloadSpec::fetch_min_bytes,
-                                   &WorkloadSpec::reread_after,
-                                   &WorkloadSpec::lookup_every,
-                                   &WorkloadSpec::mixed_versions,
-                                   &WorkloadSpec::partitions_per_request,
-                                   &WorkloadSpec::acks,
-                                   &WorkloadSpec::idempotent});
-    reduce_member_noise(candidates);
-}
-
-/// Replaces values that are drawn per run by fixed numbers; else another seed would change them.
-Scenario with_fixed_draws(const Scenario& scenario, std::uint64_t seed) {
-    RunConfig const config = draw_run(scenario, seed);
-    Scenario fixed = scenario;
-    fixed.cluster.brokers = Distribution::fixed(config.brokers);
-    fixed.workload.producers =
-        Distribution::fixed(static_cast<std::int64_t>(config.producers.size()));
-    fixed.workload.consumers = Distribution::fixed(config.consumers);
-    fixed.run.warm_up = Distribution::fixed(config.warm_up.nanoseconds());
-    fixed.run.virtual_time = Distribution::fixed(config.virtual_time.nanoseconds());
-    if (fixed.workload.steps.empty()) {
-        fixed.workload.messages = Distribution::fixed(config.steps.front().messages);
-    }
-    return fixed;
-}
-
 Scenario as_starting_point(const Scenario& scenario, const std::vector<Element>& plan,
                            std::uint64_t seed, const std::string& signature) {
     Scenario first = with_script(scenario, plan, seed);
@@ -226,6 +162,7 @@ Scenario as_starting_point(const Scenario& scenario, const std::vector<Element>&
     first.why.resize(std::min<std::size_t>(first.why.size(), 200));
     std::erase_if(first.tags, [](const std::string& tag) { return tag != "demonstration"; });
     first.covers.clear();
+    first.weight.reset();
     // The probes that the original had to reach say nothing about the failure, and would void a
     // small run.
     first.expect.reaches.clear();
@@ -247,11 +184,7 @@ bool start(Candidates& candidates, const Scenario& first, std::optional<Time> vi
         candidates.attempt_same_seed(fixed)) {
         return true;
     }
-    if (!candidates.attempt_same_seed(first)) {
-        return false;
-    }
-    candidates.attempt_same_seed(with_fixed_draws(candidates.best(), candidates.seed()));
-    return true;
+    return candidates.attempt_same_seed(first);
 }
 
 /// Sets may_miss on as many faults as possible, so that a fault without effect does not void a
@@ -297,8 +230,9 @@ ShrinkResult shrink(const Scenario& scenario, const std::vector<Element>& plan, 
                     const std::string& signature, const ShrinkOptions& options) {
     ShrinkResult result;
     Candidates candidates{seed, signature, options, result};
-    result.started =
-        start(candidates, as_starting_point(scenario, plan, seed, signature), options.violated_at);
+    Scenario first = as_starting_point(scenario, plan, seed, signature);
+    first.path = options.path;
+    result.started = start(candidates, first, options.violated_at);
     if (!result.started) {
         return result;
     }
@@ -306,12 +240,12 @@ ShrinkResult shrink(const Scenario& scenario, const std::vector<Element>& plan, 
     // times.
     constexpr int rounds_max = 3;
     for (int round = 0; round < rounds_max && !candidates.stopped(); ++round) {
-        std::uint64_t const before = candidates.run().events;
-        std::size_t const faults = candidates.best().faults.script.size();
+        std::uint64_t const before = candidates.best().hash;
         // These come first, because they make all later attempts cheaper.
         end_after_violation(candidates);
         limit_settle_phase(candidates);
         reduce_rate(candidates);
+        reduce_kinds(candidates);
         reduce_plan(candidates);
         let_faults_miss(candidates);
         place_faults(candidates);
@@ -320,14 +254,15 @@ ShrinkResult shrink(const Scenario& scenario, const std::vector<Element>& plan, 
         reduce_groups(candidates);
         reduce_cluster(candidates);
         reduce_time(candidates);
-        reduce_noise(candidates);
-        if (candidates.run().events == before && candidates.best().faults.script.size() == faults) {
+        reduce_settings(candidates);
+        if (candidates.best().hash == before) {
             break;
         }
     }
     round_values(candidates);
     result.finished = !candidates.stopped();
     finish(candidates, scenario);
+    result.settings = unusual_settings(candidates.best());
     for (const Element& element : plan) {
         const std::vector<ScriptElement>& kept = candidates.best().faults.script;
         bool const needed = std::any_of(kept.begin(), kept.end(), [&](const ScriptElement& one) {

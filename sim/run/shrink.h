@@ -2,10 +2,9 @@
 //
 // Delta debugging on the scenario itself, not on its random streams. The reductions are, in order:
 // the time after the violation, the message rate, faults and the gaps between them, messages and
-// clients, partitions and brokers, durations, knobs (back to their defaults), and rounding of
+// clients, partitions and brokers, durations, settings (back to their defaults), and rounding of
 // values. Each candidate is written as a file, read back and run, so a candidate that is kept is
-// known to fail from the file alone. A candidate that fails in another way is not followed. Source:
-// Zeller and Hildebrandt, "Simplifying and Isolating Failure-Inducing Input" (2002): ddmin.
+// known to fail from the file alone. A candidate that fails in another way is not followed.
 #pragma once
 
 #include "broker_core/base/time.h"
@@ -39,6 +38,7 @@ struct ShrinkResult {
     bool finished = false;  // true: all reductions were tried; false: stopped early
     /// Faults of the original: id, and whether the failure needs it.
     std::vector<std::pair<std::string, bool>> faults;
+    std::vector<std::string> settings;  // unusual_settings() of `scenario`
     /// Examples of other failures that appeared, by signature: the scenario and seed of each.
     std::map<std::string, std::pair<Scenario, std::uint64_t>> others;
 };
@@ -53,6 +53,8 @@ struct ShrinkOptions {
     std::optional<Mechanism> mechanism;
     /// When the original first violated an invariant. The first attempt ends soon after.
     std::optional<broker::Time> violated_at;
+    /// The size of the original. No reduction makes the run take more events or virtual time.
+    std::optional<ShrinkSize> original;
     Summing sum;       // empty: candidates run sequentially, with the same result
     std::string path;  // the path of the output; relative references are resolved against it
 };

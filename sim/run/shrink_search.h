@@ -2,6 +2,7 @@
 #pragma once
 
 #include "sim/run/candidate.h"
+#include "sim/run/ddmin.h"
 
 #include <algorithm>
 #include <cstdint>
@@ -9,35 +10,10 @@
 
 namespace brokersim {
 
-/// ddmin over a list: drops parts as long as `holds` says that the rest still fails. The result is
-/// 1-minimal unless it was stopped.
+/// ddmin() that ends when the shrinker is stopped.
 template <class T, class Holds>
 std::vector<T> minimised(std::vector<T> list, Candidates& candidates, Holds holds) {
-    std::size_t parts = 1;
-    while (!list.empty() && !candidates.stopped()) {
-        std::size_t const size = (list.size() + parts - 1) / parts;
-        bool reduced = false;
-        for (std::size_t first = 0; first < list.size(); first += size) {
-            std::vector<T> rest = list;
-            std::size_t const last = std::min(first + size, rest.size());
-            rest.erase(rest.begin() + static_cast<std::ptrdiff_t>(first),
-                       rest.begin() + static_cast<std::ptrdiff_t>(last));
-            if (holds(rest)) {
-                list = std::move(rest);
-                reduced = true;
-                break;
-            }
-        }
-        if (reduced) {
-            parts = std::max<std::size_t>(parts - 1, 1);
-            parts = std::min(parts, std::max<std::size_t>(list.size(), 1));
-        } else if (parts >= list.size()) {
-            break;
-        } else {
-            parts = std::min(parts * 2, list.size());
-        }
-    }
-    return list;
+    return ddmin(std::move(list), [&] { return candidates.stopped(); }, holds);
 }
 
 /// Binary search for roughly the smallest number in [low, high] for which `holds` is true; exact

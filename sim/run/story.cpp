@@ -120,6 +120,13 @@ void Story::on_request_sent(std::uint32_t connection, const Connection& to, cons
                                .attempt = messages_->next_attempt(message),
                                .to_broker = asked.broker});
         }
+        if (messages.count > 0) {
+            reports::Timeline& outline = record_.outline;
+            outline.producer_acks[outline.messages[messages_->ids(messages).front()].producer] =
+                tag.acks == 0   ? reports::Acks::zero
+                : tag.acks == 1 ? reports::Acks::one
+                                : reports::Acks::all;
+        }
         asked.messages.push_back(messages);
     });
     asked_[{connection, tag.correlation_id}] = std::move(asked);

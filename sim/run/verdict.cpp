@@ -181,6 +181,24 @@ void collect_faults(const std::vector<ElementState>& elements, RunResult& result
     }
 }
 
+void collect_ack_gap(const ExpectSpec& expect, const reports::History& history, RunResult& result) {
+    result.ack_gap = reports::longest_ack_gap(history);
+    if (!expect.max_ack_gap) {
+        return;
+    }
+    result.checks.add(Rule::l12);
+    if (result.ack_gap.length_ns() > expect.max_ack_gap->nanoseconds()) {
+        Violation& violation = result.violations.emplace_back();
+        violation.id = name_of(Rule::l12);
+        violation.detail = "ack_gap";
+        violation.time = Time{} + Duration{result.ack_gap.from_ns} + *expect.max_ack_gap;
+        violation.text =
+            fmt::format("{} acknowledged nothing for {} ms; the scenario allows {} ms",
+                        result.ack_gap.partition, result.ack_gap.length_ns() / 1'000'000,
+                        expect.max_ack_gap->nanoseconds() / 1'000'000);
+    }
+}
+
 void collect_violated(RunResult& result) {
     for (const Violation& violation : result.violations) {
         add_once(result.violated, violation.id);

@@ -31,6 +31,8 @@ void complete_header(const Scenario& scenario, std::uint64_t seed, const RunConf
 bool judge_history(const reports::History& history, const RunOptions& options, RunResult& result);
 /// Records the outcome of each fault. A scripted fault without an effect makes the run void.
 void collect_faults(const std::vector<ElementState>& elements, RunResult& result);
+/// Finds the longest time without an acknowledgement, and checks its bound (L12).
+void collect_ack_gap(const ExpectSpec& expect, const reports::History& history, RunResult& result);
 void collect_violated(RunResult& result);
 /// Checks the probes. A required probe that no broker reached makes the run void.
 void collect_probes(const Scenario& scenario, bool commit_before_own_sync, RunResult& result);

@@ -3,6 +3,7 @@
 
 #include "sim/world/cluster.h"
 #include "sim/world/memory_rule.h"
+#include "sim/world/replica_table.h"
 
 #include <fmt/core.h>
 
@@ -135,6 +136,7 @@ void CatchUpRule::look(PartitionId partition) {
         Duration const overdue =
             now - task.since - time_for(task, *leading) - time_for_disks(task, stored);
         if (overdue > Duration{} && overdue > time_for_bytes(task, partition)) {
+            std::size_t const earlier = checks_.violations().list().size();
             checks_.violations().add("L9", host.number, [&] {
                 return fmt::format(
                     "n{} follows n{} in {} and has not stored entry {} for {} ms, though it was "
@@ -143,6 +145,9 @@ void CatchUpRule::look(PartitionId partition) {
                     host.number, leader->number, setting_.topics.label(partition),
                     task.target.value(), (now - task.since).nanoseconds() / 1'000'000,
                     stored.value(), committed.value());
+            });
+            checks_.violations().add_exhibits(earlier, [&](const Violation&) {
+                return replica_table(cluster_.hosts(), setting_.topics, partition);
             });
             task.since = now;
         }

@@ -181,38 +181,6 @@ const broker::raft::Raft* furthest_replica(const Hosts& hosts, PartitionId parti
     return newest;
 }
 
-std::string views_of(const Hosts& hosts, PartitionId partition) {
-    std::string text;
-    auto const add_members = [&](const std::vector<broker::Member>& members,
-                                 std::string_view before, std::string_view behind) {
-        for (const broker::Member& member : members) {
-            bool const is_lost = hosts[member.id.value() - 1].disk_uuid != member.disk;
-            text += fmt::format("{}n{}{}{}", before, member.id.value(),
-                                is_lost ? " on its lost disk" : "", behind);
-        }
-    };
-    for (const Host& host : hosts) {
-        const broker::Replica* const replica = host.serving(partition);
-        if (replica == nullptr) {
-            text += fmt::format("; n{} does not serve", host.number);
-            continue;
-        }
-        const broker::raft::Raft& raft = replica->raft();
-        constexpr const char* roles[] = {"follows", "is a pre-candidate", "is a candidate",
-                                         "leads"};
-        bool const withholds = raft.ballot().hard_state().floor != broker::Term{};
-        text += fmt::format("; n{} {}{} in term {}, log to {} of term {}, committed {}, voters",
-                            host.number, roles[raft.role().index()],
-                            withholds ? " and withholds its vote" : "", raft.term().value(),
-                            raft.log().last_index().value(), raft.log().last_term().value(),
-                            raft.commit().value());
-        add_members(raft.configuration().voters, " ", "");
-        add_members(raft.configuration().outgoing, " (", ")");
-        add_members(raft.configuration().learners, ", learner ", "");
-    }
-    return text;
-}
-
 std::vector<NodeLife> lives_of(const Hosts& hosts) {
     std::vector<NodeLife> lives;
     for (const Host& host : hosts) {

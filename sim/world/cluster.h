@@ -97,8 +97,6 @@ private:
     std::vector<broker::raft::Configuration> first_configurations_;  // by partition
 };
 
-/// Describes each broker's Raft state for a partition, for the report of a stuck run.
-std::string views_of(const Hosts& hosts, broker::PartitionId partition);
 /// The probe counts of every incarnation of every node, by node, then by incarnation.
 std::vector<NodeLife> lives_of(const Hosts& hosts);
 /// Gauges of the nodes that are up, and counters over all incarnations.

@@ -6,9 +6,10 @@
 #pragma once
 
 #include "sim/world/host.h"
+#include "sim/world/outcome.h"
 
 #include <cstdint>
-#include <string>
+#include <optional>
 
 namespace brokersim {
 
@@ -16,9 +17,10 @@ namespace brokersim {
 /// peers.
 inline constexpr std::int64_t notices_converge_in = 24;
 
-/// Describes the first wrong metadata of a healed broker; empty if there is none. Requires that all
-/// replicas of the partition have caught up with the leader.
-std::string wrong_metadata(const Hosts& hosts, const Host& leader, broker::PartitionId partition,
-                           Time now);
+/// The first wrong metadata of a healed broker, if any. Requires that all replicas of the partition
+/// have caught up with the leader.
+std::optional<Stuck> wrong_metadata(const Hosts& hosts, const Host& leader,
+                                    broker::PartitionId partition, const broker::Topics& topics,
+                                    Time now);
 
 }  // namespace brokersim

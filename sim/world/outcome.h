@@ -3,6 +3,7 @@
 
 #include "broker_core/base/probes.h"
 #include "broker_core/wal/recovery.h"
+#include "reports/terms/exhibit.h"
 #include "sim/engine/metrics.h"
 #include "sim/oracle/loss_ledger.h"
 #include "sim/world/power_cut.h"
@@ -40,6 +41,8 @@ struct Stuck {
     std::string text;
     std::uint64_t event = 0;  // the number of the event at which the settle phase gave up
     Time at;
+    std::optional<broker::PartitionId> partition = {};  // if the failure concerns only one
+    reports::Exhibit exhibit = {};
 };
 
 struct RunOutcome {

@@ -3,6 +3,7 @@
 
 #include "sim/oracle/invariants/quorum.h"
 #include "sim/world/cluster.h"
+#include "sim/world/replica_table.h"
 #include "sim/world/settle_budget.h"
 #include "sim/world/topic_lives.h"
 
@@ -261,14 +262,17 @@ void ProgressRule::look() {
             watch_.count(partition, applies, now);
         }
         if (more && watch_.is_stuck(partition, now, *more)) {
+            std::size_t const earlier = checks_.violations().list().size();
             checks_.violations().add("L6", 0, [&] {
                 return fmt::format(
                     "{}: a healthy quorum of its voters has committed nothing after index {} for "
-                    "{} ms{}",
+                    "{} ms",
                     setting_.topics.label(info.id),
                     checks_.logs().committed(info.id).last_index().value(),
-                    watch_.window(now, *more).nanoseconds() / 1'000'000,
-                    views_of(cluster_.hosts(), info.id));
+                    watch_.window(now, *more).nanoseconds() / 1'000'000);
+            });
+            checks_.violations().add_exhibits(earlier, [&](const Violation&) {
+                return replica_table(cluster_.hosts(), setting_.topics, info.id);
             });
         }
     }

@@ -2,6 +2,7 @@
 #include "sim/world/run_checks.h"
 
 #include "broker_core/server/blocking_disk.h"
+#include "sim/oracle/post_mortem/wrong_answer.h"
 
 #include <fmt/core.h>
 
@@ -235,11 +236,16 @@ RunChecks::Answer RunChecks::on_response(Time now, std::uint32_t node, RequestTa
         return {};
     }
     std::uint64_t const successes = sends_.successes();
+    std::size_t const violated = violations_.list().size();
     Answer answer;
     answer.epoch = sends_.on_response(node, tag, payload, state);
     leaders_.on_answer(node, tag, payload, state, clock_.monotonic);
     answer.stored = static_cast<std::uint32_t>(sends_.successes() - successes);
     held_.on_response(node, state, tag, sends_.last_response(), clock_.monotonic);
+    violations_.add_exhibits(violated, [&](const Violation& violation) {
+        return exhibit_of(evidence_of(*this, topics_),
+                          {node, tag, payload, violation.text, state, clock_.monotonic});
+    });
     if (tag.kind == RequestKind::admin) {
         if (std::optional<Move> const move =
                 admin_->answers.on_response(node, tag, payload, state)) {

@@ -7,6 +7,7 @@
 #include "sim/world/healed_core.h"
 #include "sim/world/metadata_rule.h"
 #include "sim/world/processes.h"
+#include "sim/world/replica_table.h"
 #include "sim/world/settle_budget.h"
 #include "sim/world/standstill.h"
 #include "sim/world/topic_lives.h"
@@ -111,7 +112,12 @@ bool Settlement::check() {
         deadline_ = new_deadline();
     }
     if (now >= deadline_) {
-        stuck_ = Stuck{why->id, why->text, setting_.scheduler.events(), now};
+        stuck_ = why;
+        stuck_->event = setting_.scheduler.events();
+        stuck_->at = now;
+        if (why->exhibit.rows.empty()) {
+            stuck_->exhibit = replica_table(cluster_.hosts(), setting_.topics, why->partition);
+        }
         setting_.trace.line([&] { return fmt::format("-- stuck: {} {}", why->id, why->text); });
         return true;
     }
@@ -119,8 +125,11 @@ bool Settlement::check() {
 }
 
 template <class Text>
-Stuck Settlement::unmet(const char* id, const Text& text) const {
-    return Stuck{id, setting_.now() >= deadline_ ? text() : std::string{}};
+Stuck Settlement::unmet(const char* id, std::optional<PartitionId> partition,
+                        const Text& text) const {
+    return Stuck{.id = id,
+                 .text = setting_.now() >= deadline_ ? text() : std::string{},
+                 .partition = partition};
 }
 
 bool Settlement::counts(PartitionId partition) const {
@@ -180,7 +189,7 @@ std::optional<Stuck> Settlement::half_created() const {
     for (const broker::PartitionInfo& info : setting_.topics.partitions()) {
         if (!lives_.exists(info.id) && !lives_.was_deleted(info.id) && lives_.is_begun(info) &&
             standstill_.excuse_for(info.id).empty()) {
-            return unmet("L1", [&] {
+            return unmet("L1", info.id, [&] {
                 return fmt::format("{} is not created yet", setting_.topics.label(info.id));
             });
         }
@@ -197,10 +206,9 @@ std::optional<Stuck> Settlement::leaderless() const {
         checks_.violations().checked(Rule::l1);
         if (!leader || cluster_[*leader].left_behind ||
             !cluster_[*leader].replica(info.id)->watermark_known()) {
-            return unmet("L1", [&] {
-                return fmt::format("{} has no leader that committed in its own term{}",
-                                   setting_.topics.label(info.id),
-                                   views_of(cluster_.hosts(), info.id));
+            return unmet("L1", info.id, [&] {
+                return fmt::format("{} has no leader that committed in its own term",
+                                   setting_.topics.label(info.id));
             });
         }
     }
@@ -212,7 +220,7 @@ std::optional<Stuck> Settlement::unanswered_producer() const {
     const std::vector<Producer*>& producers = clients_.producers();
     for (std::size_t i = 0; i < producers.size(); ++i) {
         if (!producers[i]->idle()) {
-            return unmet("L4", [&] {
+            return unmet("L4", std::nullopt, [&] {
                 return fmt::format("producer p{} still has unanswered messages", i + 1);
             });
         }
@@ -226,7 +234,7 @@ std::optional<Stuck> Settlement::half_deleted() const {
         is_to_go[info.id.value()] =
             lives_.is_to_be_deleted(info.id) && standstill_.excuse_for(info.id).empty();
         if (is_to_go[info.id.value()] && !lives_.was_deleted(info.id)) {
-            return unmet("L3", [&] {
+            return unmet("L3", info.id, [&] {
                 return fmt::format("{} is not deleted yet", setting_.topics.label(info.id));
             });
         }
@@ -242,7 +250,7 @@ std::optional<Stuck> Settlement::half_deleted() const {
         for (const auto& [name, inode] : host.disk->files().names()) {
             std::optional<PartitionId> const owner = partition_of_file(name);
             if (owner && is_to_go[owner->value()] && name != broker::deletion_mark_name(*owner)) {
-                return unmet("L3", [&] {
+                return unmet("L3", owner, [&] {
                     return fmt::format("n{} still has {} of {}, which was deleted", host.number,
                                        name, setting_.topics.label(*owner));
                 });
@@ -307,7 +315,7 @@ std::optional<Stuck> Settlement::waiting_change(PartitionId partition) const {
     if (!joining || !std::ranges::all_of(joining->target.voters, can_catch_up)) {
         return std::nullopt;
     }
-    return unmet("L3", [&] {
+    return unmet("L3", partition, [&] {
         return fmt::format("n{} has accepted a change of the members of {}, and does not make it",
                            leader.number, setting_.topics.label(partition));
     });
@@ -322,21 +330,20 @@ std::optional<Stuck> Settlement::differing_replicas(const broker::PartitionInfo&
             continue;  // it cannot catch up: its disk is damaged, or it was not healed
         }
         if (host.disk_uuid != member.disk) {
-            return unmet("L3", [&] {
-                return fmt::format("n{} has a new disk, and the members of {} name its lost one{}",
-                                   host.number, setting_.topics.label(info.id),
-                                   views_of(cluster_.hosts(), info.id));
+            return unmet("L3", info.id, [&] {
+                return fmt::format("n{} has a new disk, but {} still lists its old disk",
+                                   host.number, setting_.topics.label(info.id));
             });
         }
         const broker::Replica* const replica = host.serving(info.id);
         if (replica == nullptr) {
-            return unmet("L3", [&] {
+            return unmet("L3", info.id, [&] {
                 return fmt::format("n{} does not serve {}", host.number,
                                    setting_.topics.label(info.id));
             });
         }
         if (!are_equal(leader + 1, leading, host.number, *replica)) {
-            return unmet("L3", [&] {
+            return unmet("L3", info.id, [&] {
                 if (replica == &leading) {
                     return fmt::format("n{} leads {} with a log to {}, committed to {}",
                                        host.number, setting_.topics.label(info.id),
@@ -395,10 +402,9 @@ std::optional<Stuck> Settlement::misinformed_broker() const {
             continue;
         }
         const Host& leader = cluster_[*cluster_.leader_of(info.id.value())];
-        std::string const wrong = wrong_metadata(cluster_.hosts(), leader, info.id, setting_.now());
-        if (!wrong.empty()) {
-            return Stuck{"L3", fmt::format("in the metadata of {}, {}",
-                                           setting_.topics.label(info.id), wrong)};
+        if (std::optional<Stuck> wrong = wrong_metadata(cluster_.hosts(), leader, info.id,
+                                                        setting_.topics, setting_.now())) {
+            return wrong;
         }
     }
     return std::nullopt;
@@ -432,7 +438,7 @@ std::optional<Stuck> Settlement::starved_consumer() {
             if (moves != before || position >= end) {
                 before = fed;
             } else if (!first) {
-                first = unmet("L2", [&] {
+                first = unmet("L2", info.id, [&] {
                     return fmt::format(
                         "consumer c{} receives nothing of {} from offset {} "
                         "on, though records up to {} are committed",

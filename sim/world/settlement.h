@@ -49,7 +49,8 @@ private:
     /// Builds the report of a condition that does not hold. Calls `text` only at the deadline,
     /// since check() reports nothing before it.
     template <class Text>
-    [[nodiscard]] Stuck unmet(const char* id, const Text& text) const;
+    [[nodiscard]] Stuck unmet(const char* id, std::optional<broker::PartitionId> partition,
+                              const Text& text) const;
     [[nodiscard]] std::optional<Stuck> half_created() const;
     [[nodiscard]] std::optional<Stuck> half_deleted() const;
     [[nodiscard]] std::optional<Stuck> leaderless() const;

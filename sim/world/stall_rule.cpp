@@ -3,6 +3,7 @@
 
 #include "sim/oracle/invariants/quorum.h"
 #include "sim/world/cluster.h"
+#include "sim/world/replica_table.h"
 
 #include <fmt/core.h>
 
@@ -63,12 +64,16 @@ void StallRule::look(PartitionId partition) {
         Duration const window =
             (window_ + watch_.delay_among(replicas, now) * 8) * (watch_.is_lossy(now) ? 2 : 1);
         if (stalls_.overdue(partition.value(), host.index(), window, now)) {
+            std::size_t const earlier = checks_.violations().list().size();
             checks_.violations().add("L7", host.number, [&] {
                 return fmt::format(
                     "n{} has led {} for {} ms although its own disk stores nothing after index {}, "
                     "which a quorum of the others does",
                     host.number, setting_.topics.label(partition), window.nanoseconds() / 1'000'000,
                     view.stored.value());
+            });
+            checks_.violations().add_exhibits(earlier, [&](const Violation&) {
+                return replica_table(cluster_.hosts(), setting_.topics, partition);
             });
         }
     }

@@ -93,7 +93,7 @@ def test_shrunk_file_outlives_its_bug(tmp_path):
                                 os.path.relpath(canary, tmp_path), "expect": {"violates": "L1"}}))
     run("shrink", path, "--seed", 1, "--budget", 3, "--out", small)
     text = json.loads(small.read_text())
-    assert text["run"]["settle"] == "auto", "the result has no short time for settling"
+    assert "settle" not in text["run"], "the result has no short time for settling"
     assert run("run", small, "--out", tmp_path / "last").returncode == 0, "it meets its expectation"
     del text["plant"]
     small.write_text(json.dumps({**text, "expect": {"holds": ["safety", "liveness"]}}))
@@ -250,13 +250,13 @@ def test_last_lines(tmp_path):
     for scenario, _, line in planted(PLANTED[-1:]):
         one = (scenario, "--seed", line["seed"])
         ending = (r"VIOLATED \w+\nFAIL .*\n(  .*\n)*  because .*\n  mechanism .*\n"
-                  r"  circumstances: .*\n  signature ")
+                  r"  circumstances: .*\n(  \w+ means: .*\n)+  signature ")
         for words in (("run", *one, "--out", tmp_path / "last"), ("replay", *one),
                       ("explain", *one),
                       ("report", *one, "--out", tmp_path / "last.html"),
                       ("shrink", *one, "--out", tmp_path / "last.json")):
             done = run(*words)
-            last = "\n".join((done.stdout + done.stderr).split("\n")[-26:])
+            last = "\n".join((done.stdout + done.stderr).split("\n")[-30:])
             assert re.search(ending, last), f"{words[0]} ends with the answer"
         assert "sums:" not in run("explain", *one).stdout and \
             "sums:" in run("explain", *one, "-v").stdout, "explain counts only with -v"

@@ -328,7 +328,7 @@ def test_never_sent(tmp_path):
                "--out", tmp_path / "out")
     line = json.loads(done.stdout.splitlines()[0])
     assert line["asked"] == 30000 and 9000 < line["never_sent"] < 30000 and \
-        f"{line['never_sent']} of 30000 messages never sent" in done.stderr, \
+        f"no time to send {line['never_sent']} of 30000 messages" in done.stderr, \
         "messages that were never sent are counted"
 
 

@@ -179,7 +179,7 @@ def test_author(tmp_path):
             own, path)).read(), f"regress --pin: the scenario has its seed: {pinned_one.stderr}"
     assert scenario("check", path, cwd=own)[0] == 0, "and is right"
     played = brokersim_there("run", path, "--seeds", "1", "--json").stdout
-    assert played.count('"type":"seed"') == 3, "and plays both, once each"
+    assert played.count('"type":"seed"') == 2, "and plays both, however few seeds are asked for"
 
     full = os.path.join(own, path)
     text = json.load(open(full))
@@ -239,8 +239,8 @@ def test_pinned(tmp_path):
         f"regressions: their seeds are played first: {done.stdout}"
     done = subprocess.run([BROKERSIM, "run", path, "--seeds", "3", "--json"], cwd=ROOT, text=True,
                           capture_output=True, timeout=300, check=False)
-    assert done.stdout.count('"type":"seed"') == 4 and '"seed":"0x2a"' in done.stdout, \
-        f"regressions: and before a number of others: {done.stdout}"
+    assert done.stdout.count('"type":"seed"') == 3 and '"seed":"0x2a"' in done.stdout, \
+        f"regressions: and count towards --seeds: {done.stdout}"
 
 
 def test_doc():

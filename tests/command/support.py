@@ -30,6 +30,20 @@ def stuck_scenario(folder):
     return path
 
 
+def impatient_scenario(folder):
+    """Fails with the sound broker in another way: an election takes longer than it allows."""
+    path = folder / "impatient.json"
+    path.write_text(json.dumps({
+        "format": 1, "name": path.stem, "why": "A test.",
+        "cluster": {"brokers": 3, "topics": [{"name": "orders", "partitions": 1}]},
+        "workload": {"messages": 20, "rate": "20/s"},
+        "faults": {"script": [{"id": "gone", "at": "500ms", "do": "crash",
+                               "target": "leader(orders/0)", "for": "1s"}]},
+        "run": {"virtual_time": "2s"},
+        "expect": {"holds": ["safety", "liveness"], "max_ack_gap": "60ms"}}))
+    return path
+
+
 def run(*arguments, cwd=ROOT, timeout=1500, **options):
     """Runs brokersim, and prints the call with its output; pytest shows that if the test fails."""
     words = [str(word) for word in arguments]

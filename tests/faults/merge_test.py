@@ -41,7 +41,9 @@ int result(int first,
 MAIN = """#include <cstdio>
 #include <cstdlib>
 int result(int, int);
-namespace brokersim { const char* planted_name() { return std::getenv("BUG"); } }
+namespace brokersim {
+bool is_planted(std::string_view name) { return name == std::getenv("BUG"); }
+}
 int main() { std::printf("%d", result(1, 2)); }
 """
 BUGS = {"in-constructor": ("count += 0;", "count += 10;"),

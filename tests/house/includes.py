@@ -25,12 +25,13 @@ ALLOWED = {
 
 # Folder of reports/, and of scenarios/src/ -> the folders beside it that it may include from.
 REPORTS = {
+    "terms": set(),
     "history": set(),
     "judge": {"history"},
     "import": {"history", "judge"},
-    "diagnosis": {"history", "judge"},
-    "results": {"history", "judge", "diagnosis"},
-    "pages": {"history", "judge", "diagnosis", "results"},
+    "diagnosis": {"terms", "history", "judge"},
+    "results": {"terms", "history", "judge", "diagnosis"},
+    "pages": {"terms", "history", "judge", "diagnosis", "results"},
 }
 SCENARIOS = {
     "syntax": set(),
@@ -74,12 +75,13 @@ def allow(parent, table, outside):
 
 allow("reports/", REPORTS, {"files", "broker_core/base"})
 allow("scenarios/src/", SCENARIOS, {"faults", "files", "broker_core/base"})
+ALLOWED["scenarios/src/doc"].add("reports/terms")
 allow("sim/", ROOMS, set(ALLOWED) - {"broker_core/posix"})
 ALLOWED["sim/live"].add("broker_core/posix")  # it starts and watches real processes
 
 # The generator of the reference prints the tables of the scenario format and brokerd's settings.
 ALLOWED["docs"] = {"faults", "scenarios/src/syntax", "scenarios/src/format", "scenarios/src/draw",
-                   "broker_core/posix"}
+                   "broker_core/base", "broker_core/posix", "reports/terms"}
 
 # Headers that programs outside include by these names. They forward to where the code is now, and
 # nothing in the project but the test of them uses them.

@@ -156,7 +156,7 @@ def check_processes(path, text, report):
 def check_probes(report):
     """Each probe is declared once, and some code reaches it."""
     header = (ROOT / "broker_core/base/probes.h").read_text()
-    names = re.findall(r"^\s*X\((\w+)\)", header, flags=re.M)
+    names = re.findall(r"^\s*X\((\w+),", header, flags=re.M)
     for name in sorted(set(names)):
         if names.count(name) > 1:
             report("broker_core/base/probes.h", f"probe {name} is declared twice")

@@ -21,6 +21,8 @@ class TestOwnBrokers(Live):
         assert re.search(r"101 acknowledged  30 lost", text)
         report = next(self.folder.glob("out/*/round-1/report.txt")).read_text()
         assert "LOST_ACKED" in report
+        page = next(self.folder.glob("out/*/round-1/report.html")).read_text()
+        assert "without an acknowledgement" in page and "latency and throughput" in page
 
     def test_incident_b(self):
         """Its first correction writes messages a second time when it stops."""

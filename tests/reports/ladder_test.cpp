@@ -222,12 +222,14 @@ TEST_CASE("diagnosis: the circumstances name the rarest probes and the last faul
     Failure failure{.violated = "R20", .event = 20, .time_ns = 2'000, .node = 2, .during = "disk"};
 
     CHECK(diagnose(timeline, failure, {}).circumstances ==
-          "n2 handled a disk completion and reached log_truncated, wal_sync_done; the last fault "
-          "began 0.000002 s earlier: clog on n1, n3");
+          "n2 handled a disk completion and reached log_truncated (a conflicting suffix was "
+          "truncated), wal_sync_done (a sync of the log completed); the last fault began 0.000002 "
+          "s earlier: clog on n1, n3");
     failure.node = 1;
     CHECK(diagnose(timeline, failure, {})
               .circumstances.starts_with(
-                  "n1 handled a disk completion, having reached wal_sync_done at event 5;"));
+                  "n1 handled a disk completion, having reached wal_sync_done (a sync of the "
+                  "log completed) at event 5;"));
 }
 
 TEST_CASE("diagnosis: a run that never settles fails at its deadline", "[ladder]") {

@@ -62,10 +62,11 @@ class TestFailure:
 
     def test_the_headline_says_what_clients_lost_then_the_rule_then_why(self):
         seen = self.see("return [text('h1'), ...[...document.querySelectorAll('h1 ~ p')].slice("
-                        "0, 2).map((p) => p.textContent)];")
+                        "0, 3).map((p) => p.textContent)];")
         assert re.search(r"fail \d+ acknowledged messages? lost", seen[0])
         assert re.search(r"First broken rule, event \d+, .* R\d+: ", seen[1])
-        assert re.search(r"Why: message \d+/\d+: n\d sent success", seen[2])
+        assert re.search(r"R\d+ means: ", seen[2])
+        assert re.search(r"Why: message \d+/\d+: n\d sent success", seen[3])
 
     def test_the_broken_rule_is_marked_and_selected(self):
         seen = self.see("""
@@ -221,12 +222,13 @@ class TestStandstill:
         self.page = report(tmp_path, "standstill", "admission-leaks", "--seed",
                            "0x910a2dec89025cc1")
 
-    def test_the_deadline_is_marked_and_the_waiting_message_is_drawn(self):
-        seen = see(self.page, """return [document.querySelector(".broken.first").dataset.rule,
-            text(".now"), text(".word")];""")
-        assert seen[0] == "L2"
-        assert "broken rule L2" in seen[1]
-        assert seen[2] in ("sent", "received")
+    def test_it_opens_at_a_needed_fault_and_the_deadline_is_marked(self):
+        seen = see(self.page, """const first = text(".now");
+            press("f");
+            return [first, document.querySelector(".broken.first").dataset.rule, text(".now")];""")
+        assert re.search(r"fault \S+ \((reset|half_open)\) begins", seen[0])
+        assert seen[1] == "L2"
+        assert "broken rule L2" in seen[2]
 
     def test_the_headline_says_so(self):
         assert "the cluster did not recover" in see(self.page, "return text('h1');")

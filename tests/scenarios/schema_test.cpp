@@ -95,6 +95,19 @@ TEST_CASE("schema: accepts every file of the library", "[scenarios]") {
     }
 }
 
+TEST_CASE("schema: describes its words, and knows the arguments of each kind", "[scenarios]") {
+    auto const fault = [](const std::string& kind) {
+        return wrapped(R"("faults": {"script": [{"id": "a", "at": "1s", "target": "n1", "do": ")" +
+                       kind + R"(", "args": {"strikes": "all"}}]})");
+    };
+
+    CHECK(schema_says(fault("disk_full")).empty());
+    CHECK_FALSE(schema_says(fault("pause")).empty());
+    CHECK_THAT(editor_schema(), Catch::Contains("no space left") &&
+                                    Catch::Contains("every acknowledged message can be read") &&
+                                    Catch::Contains("a write or sync failed"));
+}
+
 TEST_CASE("schema: agrees with the parser on every document of the tables", "[scenarios]") {
     std::size_t documents = 0;
     for (const auto& entry :

@@ -60,7 +60,7 @@ TEST_CASE("variation: a path names it, and a file keeps it", "[scenarios]") {
     CHECK(parse_scenario(plain + "@vary=drop").diagnostics.at(0).code == "SCN235");
 
     std::string suffix = varied_path("a.json@acks=1", "drop:0:7").substr(7);
-    CHECK(take_variation(suffix) == "drop:0:7");
+    CHECK(take_path_option(suffix, variation_mark) == "drop:0:7");
     CHECK(suffix == "acks=1");
 
     ScenarioCache cache;

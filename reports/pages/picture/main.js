@@ -5,6 +5,7 @@ class Picture {
         this.host = host;
         this.run = run;
         this.home = run.firstBroken ? run.firstBroken.at : placeOf(run, run.focus.event);
+        this.opening = run.focus.opensAt ? placeOf(run, run.focus.opensAt) : this.home;
         this.build();
         this.readLink();
         this.select();
@@ -366,7 +367,7 @@ class Picture {
     readLink() {
         const link = new URLSearchParams(location.hash.slice(1));
         const {run} = this;
-        const choice = {event: this.home, message: run.focus.message, broker: 0,
+        const choice = {event: this.opening, message: run.focus.message, broker: 0,
             partition: run.focus.partition, beats: false, scale: false};
         this.choice = choice;
         const number = (key, least, most) => {

@@ -171,6 +171,14 @@ void check_ending(Meaning& m, FaultKind kind, const Element& arguments, bool end
     }
 }
 
+void check_strikes(Meaning& m, FaultKind kind, const std::string& at) {
+    if (kind == FaultKind::disk_full && m.written(at, "for") &&
+        !m.written(at + "/args", "strikes")) {
+        warn_of_key(m, at + "/for", "the disk is not full for this long: only one operation fails",
+                    R"(add "args": {"strikes": "all"}, or "once" if that is meant)");
+    }
+}
+
 void check_image_target(Meaning& m, FaultKind kind, const Target& target, const std::string& at) {
     bool const are_replicas =
         target.kind == TargetKind::followers || target.kind == TargetKind::voters;
@@ -218,6 +226,7 @@ void check_scripted_effects(Meaning& m, const ScriptElement& element, const std:
         return other.kind == FaultKind::heal && (other.heals.empty() || other.heals == element.id);
     });
     check_ending(m, element.kind, element, is_timed || is_healed, at);
+    check_strikes(m, element.kind, at);
     check_image_target(m, element.kind, element.target, at);
     check_successor(m, element.kind, element, element.target, at);
     check_deleted_topic(m, element.kind, element, at);
@@ -246,6 +255,7 @@ void check_random_effects(Meaning& m, const RandomFault& fault, const std::strin
     check_crash_kind(m, fault.kind, fault.arguments, fault.lasts ? Restarts::yes : Restarts::no,
                      at);
     check_ending(m, fault.kind, fault.arguments, fault.lasts.has_value(), at);
+    check_strikes(m, fault.kind, at);
     check_deleted_topic(m, fault.kind, fault.arguments, at);
     check_flap(m, fault.kind, fault.arguments, fault.drawn, at);
     for (const Target& target : fault.targets) {

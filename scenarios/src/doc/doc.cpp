@@ -4,6 +4,7 @@
 #include "broker_core/base/probes.h"
 #include "faults/kinds.h"
 #include "faults/mutant_table.h"
+#include "reports/terms/rules.h"
 #include "scenarios/src/format/catalogue.h"
 #include "scenarios/src/format/keys.h"
 #include "scenarios/src/format/knobs.h"
@@ -21,12 +22,6 @@
 
 namespace brokersim {
 namespace {
-
-constexpr std::array fault_texts = {
-#define BROKERSIM_FAULT_TEXT(name, group, text) std::string_view{#group ": " text},
-    BROKERSIM_FAULT_KINDS(BROKERSIM_FAULT_TEXT)
-#undef BROKERSIM_FAULT_TEXT
-};
 
 bool has_range(const KeyRow& row) {
     switch (row.type) {
@@ -143,9 +138,8 @@ std::string_view target_text(TargetUse use) {
 
 std::string explain_kind(FaultKind kind) {
     const KindRules& rules = rules_of(kind);
-    std::string text =
-        fmt::format("{}: a fault. {}\n    {}\n", name_of(kind),
-                    fault_texts[static_cast<std::size_t>(kind)], target_text(rules.target));
+    std::string text = fmt::format("{}: a fault. {}: {}\n    {}\n", name_of(kind), group_of(kind),
+                                   meaning_of(kind), target_text(rules.target));
     text += rules.lasts ? "    for: duration; default: until a heal or the heal phase\n"
                         : "    does not support \"for\"\n";
     if (rules.topology) {
@@ -193,19 +187,58 @@ std::string explain_code(const CodeRow& row) {
 }
 
 std::string explain_property(const PropertyRow& row) {
-    std::string ids;
+    std::string text = fmt::format("{}: a property ({}). {}\n    can be violated by {}; checks\n",
+                                   row.name, row.liveness ? "liveness" : "safety", row.text,
+                                   row.threats.empty() ? "any fault" : row.threats);
     for (std::string_view const id : row.ids) {
-        ids += (ids.empty() ? "" : " ") + std::string{id};
+        text += fmt::format("    {:<5} {}\n", id, reports::sentence_of_rule(id));
     }
-    return fmt::format("{}: a property ({}). {}\n    checks {}; can be violated by {}\n", row.name,
-                       row.liveness ? "liveness" : "safety", row.text, ids,
-                       row.threats.empty() ? "any fault" : row.threats);
+    return text;
 }
 
-bool is_event(std::string_view word) {
-    auto const events = world_events();
-    return broker::probe_named(word) ||
-           std::find(events.begin(), events.end(), word) != events.end();
+/// The sentence of a rule or an anomaly, and the properties under which a scenario can expect it.
+std::string explain_rule(std::string_view word) {
+    std::string const sentence = reports::sentence_of_rule(word);
+    if (sentence.empty()) {
+        return "";
+    }
+    std::string text = fmt::format("{}: {}\n", word, sentence);
+    for (const PropertyRow& row : property_table()) {
+        if (std::ranges::count(row.ids, word.substr(0, word.find('.'))) > 0) {
+            text += fmt::format("    part of the property {}\n", row.name);
+        }
+    }
+    return text;
+}
+
+std::string listed_events(std::span<const std::string_view> names) {
+    std::string text;
+    for (std::string_view const name : names) {
+        text += fmt::format("    {:<26} {}\n", name, meaning_of_event(name));
+    }
+    return text;
+}
+
+/// The lists that the words "properties", "rules", "probes" and "events" ask for.
+std::string explain_list(std::string_view word) {
+    std::string text;
+    if (word == "properties") {
+        text = "properties, for \"holds\" and \"violates\"; the groups are safety, liveness, any\n";
+        for (const PropertyRow& row : property_table()) {
+            text += fmt::format("    {:<24} {}: {} ({})\n", row.name,
+                                row.liveness ? "liveness" : "safety", row.text,
+                                fmt::join(row.ids, " "));
+        }
+    } else if (word == "rules") {
+        for (const reports::RuleRow& row : reports::rule_table()) {
+            text += fmt::format("    {:<5} {}\n", row.id, reports::sentence_of_rule(row.id));
+        }
+    } else if (word == "probes") {
+        text = listed_events(broker::probe_names);
+    } else if (word == "events" || word == "event" || word == "when.event") {
+        text = listed_events(world_events()) + listed_events(broker::probe_names);
+    }
+    return text;
 }
 
 std::string explain_catalogue(std::string_view word) {
@@ -233,17 +266,6 @@ std::string explain_catalogue(std::string_view word) {
                            row->name, row->name);
     }
     return "";
-}
-
-std::string event_list() {
-    std::string text;
-    for (std::string_view const name : world_events()) {
-        text += fmt::format("    {}\n", name);
-    }
-    for (std::string_view const name : broker::probe_names) {
-        text += fmt::format("    {}\n", name);
-    }
-    return text;
 }
 
 std::vector<Candidate> topics() {
@@ -290,9 +312,7 @@ std::string without_kind(std::string_view word) {
 std::optional<std::string> explain_word(std::string_view asked) {
     std::string const word = without_kind(asked);
     std::string text = explain_keys(normalised(word));
-    if (word == "event" || word == "when.event") {
-        text += event_list();
-    }
+    text += explain_list(word) + explain_rule(word);
     if (std::optional<FaultKind> const kind = fault_kind_named(word)) {
         // The full explanation of a fault kind replaces the short one of its faults.random key.
         text = explain_kind(*kind);
@@ -301,14 +321,12 @@ std::optional<std::string> explain_word(std::string_view asked) {
         text += explain_code(*code);
     }
     for (const PropertyRow& row : property_table()) {
-        bool const behind = std::find(row.ids.begin(), row.ids.end(), word) != row.ids.end();
-        if (row.name == word || behind) {
-            text += explain_property(row);
-        }
+        text += row.name == word ? explain_property(row) : "";
     }
-    if (is_event(word)) {
+    if (std::string_view const meaning = meaning_of_event(word); !meaning.empty()) {
         text += fmt::format(
-            "{}: an event for \"when\", and a probe for \"reaches\" and \"sometimes\"\n", word);
+            "{}: {}\n    an event for \"when\"{}\n", word, meaning,
+            broker::probe_named(word) ? R"(, and a probe for "reaches" and "sometimes")" : "");
     }
     text += explain_catalogue(word);
     return text.empty() ? std::nullopt : std::optional{std::move(text)};
@@ -354,7 +372,8 @@ std::string format_guide() {
         "    reaches, sometimes: probes that every run, or at least one seed, must reach\n"
         "next\n"
         "    brokersim scenario new NAME --from base-three-brokers\n"
-        "    brokersim scenario doc KEY|KIND|CODE\n";
+        "    brokersim scenario doc KEY|KIND|RULE|CODE\n"
+        "    brokersim scenario doc properties|rules|probes|events\n";
     return text;
 }
 

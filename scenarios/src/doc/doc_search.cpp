@@ -15,12 +15,6 @@
 namespace brokersim {
 namespace {
 
-constexpr std::array kind_texts = {
-#define BROKERSIM_FAULT_TEXT(name, group, text) std::string_view{text},
-    BROKERSIM_FAULT_KINDS(BROKERSIM_FAULT_TEXT)
-#undef BROKERSIM_FAULT_TEXT
-};
-
 /// A word that users may search for, and the word that scenario files use instead.
 struct OtherWord {
     std::string_view word;
@@ -66,8 +60,8 @@ std::string mentions_of(std::string_view word) {
             found += fmt::format("    {:<24} {}\n", name, text);
         }
     };
-    for (std::size_t i = 0; i < kind_texts.size(); ++i) {
-        look(fault_kind_names[i], kind_texts[i]);
+    for (std::size_t i = 0; i < fault_kind_names.size(); ++i) {
+        look(fault_kind_names[i], meaning_of(static_cast<FaultKind>(i)));
     }
     for (const KeyRow& row : key_table()) {
         look(

@@ -8,6 +8,7 @@
 
 #include "broker_core/base/probes.h"
 #include "faults/kinds.h"
+#include "reports/terms/rules.h"
 #include "scenarios/src/format/keys.h"
 #include "scenarios/src/format/layout.h"
 #include "scenarios/src/format/properties.h"
@@ -40,6 +41,17 @@ std::string enumeration(const std::vector<std::string_view>& words) {
     return fmt::format(R"({{"enum": [{}]}})", joined(quoted));
 }
 
+/// Like enumeration(), with the description that an editor shows beside each word.
+template <class Describe>
+std::string described(const std::vector<std::string_view>& words, Describe describe) {
+    std::vector<std::string> forms;
+    for (std::string_view const word : words) {
+        forms.push_back(fmt::format(R"({{"const": {}, "description": {}}})", quote_json(word),
+                                    quote_json(describe(word))));
+    }
+    return fmt::format(R"({{"anyOf": [{}]}})", joined(forms));
+}
+
 std::string reference(std::string_view name) {
     return fmt::format(R"({{"$ref": "#/definitions/{}"}})", name);
 }
@@ -48,21 +60,19 @@ std::string list_of(std::string_view items, std::string_view more = R"("minItems
     return fmt::format(R"({{"type": "array", {}"items": {}}})", more, items);
 }
 
-std::vector<std::string_view> property_words(bool anomalies) {
-    std::vector<std::string_view> words = {"safety", "liveness"};
-    std::vector<std::string_view> ids;
+std::string property_schema() {
+    std::vector<std::string_view> words = {"safety", "liveness", any_property};
     for (const PropertyRow& row : property_table()) {
         words.push_back(row.name);
-        ids.insert(ids.end(), row.ids.begin(), row.ids.end());
     }
-    std::sort(ids.begin(), ids.end());
-    ids.erase(std::unique(ids.begin(), ids.end()), ids.end());
-    words.insert(words.end(), ids.begin(), ids.end());
-    if (anomalies) {
-        auto const codes = anomaly_codes();
-        words.insert(words.end(), codes.begin(), codes.end());
-    }
-    return words;
+    std::ranges::copy(ids_of_property(any_property), std::back_inserter(words));
+    return described(words, [](std::string_view word) {
+        auto const row = std::ranges::find(property_table(), word, &PropertyRow::name);
+        return row != property_table().end() ? std::string{row->text}
+               : is_invariant(word)          ? reports::sentence_of_rule(word)
+               : word == any_property        ? "all properties"
+                                             : fmt::format("all {} properties", word);
+    });
 }
 
 std::vector<std::string_view> words_to_arm() {
@@ -85,7 +95,8 @@ std::vector<std::string_view> shape_words() {
 
 std::string any_event() {
     auto const events = world_events();
-    return fmt::format(R"({{"anyOf": [{}, {}]}})", enumeration({events.begin(), events.end()}),
+    return fmt::format(R"({{"anyOf": [{}, {}]}})",
+                       described({events.begin(), events.end()}, meaning_of_event),
                        reference("probe"));
 }
 
@@ -115,25 +126,28 @@ std::string special_value(const KeyRow& row) {
         return R"({"type": "string", "minLength": 1, "maxLength": 249, "pattern": "^[^/()]*$"})";
     }
     if (place == "faults.script[]" && key == "do") {
-        return enumeration({fault_kind_names.begin(), fault_kind_names.end()});
+        return described({fault_kind_names.begin(), fault_kind_names.end()},
+                         [](std::string_view name) { return meaning_of(*fault_kind_named(name)); });
     }
     if (place == "workload" && key == "group") {
         return R"({"type": "string", "pattern": "^[A-Za-z0-9._-]{1,190}$"})";
     }
     if (place == "when" && key == "event") {
-        return any_event();
+        return reference("event");
     }
     if (place == "faults.random.KIND" && key == "events") {
-        return list_of(any_event());
+        return list_of(reference("event"));
     }
     if (place == "arm" && key == "on") {
         return enumeration(words_to_arm());
     }
     if (place == "expect" && key == "holds") {
-        return list_of(enumeration(property_words(false)));
+        return list_of(reference("property"));
     }
     if (place == "expect" && key == "violates") {
-        return enumeration(property_words(true));
+        return fmt::format(
+            R"({{"anyOf": [{}, {}]}})", reference("property"),
+            described({anomaly_codes().begin(), anomaly_codes().end()}, reports::sentence_of_rule));
     }
     if (place == "expect" && (key == "reaches" || key == "sometimes")) {
         std::string const probe = reference("probe");
@@ -243,6 +257,24 @@ std::string drawn_value(const KeyRow& row) {
 
 std::string object_of(const std::string& place, Inherits inherits);
 
+/// The schema of a fault that lets "args" have only the arguments of this kind.
+std::string arguments_of(FaultKind kind, Inherits inherits) {
+    std::vector<std::string> properties;
+    for (const KeyRow* row : keys_of("args")) {
+        if (row->key == "comment" || has_word(rules_of(kind).args, row->key)) {
+            std::string const value = reference(fmt::format("args.{}", row->key));
+            properties.push_back(
+                fmt::format("{}: {}", quote_json(row->key),
+                            inherits == Inherits::no
+                                ? value
+                                : fmt::format(R"({{"anyOf": [{}, {{"type": "null"}}]}})", value)));
+        }
+    }
+    return fmt::format(
+        R"({{"properties": {{"args": {{"additionalProperties": false, "properties": {{{}}}}}}}}})",
+        joined(properties));
+}
+
 std::string whole_value(const KeyRow& row, Inherits inherits) {
     std::string special = special_value(row);
     if (!special.empty()) {
@@ -259,9 +291,13 @@ std::string whole_value(const KeyRow& row, Inherits inherits) {
             return reference(row.key);
         }
         if (row.key == "args") {
-            return reference(inherits == Inherits::yes ? "args_of_random" : "args");
+            return R"({"type": "object"})";  // arguments_of() has those of each kind
         }
-        return row.place == "faults.random" ? reference("random_kind") : object_of(below, inherits);
+        if (row.place == "faults.random") {
+            return fmt::format(R"({{"allOf": [{}, {}]}})", reference("random_kind"),
+                               arguments_of(*fault_kind_named(row.key), Inherits::yes));
+        }
+        return object_of(below, inherits);
     }
     if (!row.distribution) {
         return single_value(row);
@@ -286,8 +322,10 @@ std::string property_of(const KeyRow& row, Inherits inherits) {
     std::string const forms = null ? value + R"(, {"type": "null"})" : value;
     std::string const fallback =
         row.fallback.empty() ? "" : fmt::format(" Default: {}.", row.fallback);
+    std::string_view const text =
+        row.place == "faults.random" ? meaning_of(*fault_kind_named(row.key)) : row.text;
     return fmt::format(R"({}: {{"description": {}, "anyOf": [{}]}})", quote_json(row.key),
-                       quote_json(std::string{row.text} + "." + fallback), forms);
+                       quote_json(std::string{text} + "." + fallback), forms);
 }
 
 /// Returns the JSON Schema clauses for the required and the mutually exclusive keys of the object
@@ -338,6 +376,7 @@ std::string kind_needs() {
     std::vector<std::string> needs = {when(aimed, R"({"required": ["target"]})"),
                                       when(shaped, R"({"required": ["topology"]})")};
     for (const KindRules& rules : kind_rules()) {
+        needs.push_back(when({name_of(rules.kind)}, arguments_of(rules.kind, Inherits::no)));
         if (std::string_view const argument = needed_argument(rules.kind); !argument.empty()) {
             needs.push_back(when({name_of(rules.kind)},
                                  fmt::format(R"({{"required": ["args"], "properties": {{"args": )"
@@ -405,6 +444,15 @@ std::string pattern(std::string_view name, std::string_view text, std::string_vi
                        quote_json(text), quote_json(expression));
 }
 
+/// Defines each argument of a fault once, as "args.NAME".
+std::string argument_definitions() {
+    std::vector<std::string> all;
+    for (const KeyRow* row : keys_of("args")) {
+        all.push_back("\"args." + property_of(*row, Inherits::no).substr(1));
+    }
+    return joined(all);
+}
+
 std::string definitions() {
     constexpr std::string_view number = "([0-9]+|[0-9]+\\.[0-9]+)";
     std::string const time = fmt::format("{}(ns|us|ms|s|m|h)$", number);
@@ -418,10 +466,12 @@ std::string definitions() {
     return joined(
         {drawn(ValueType::duration, 0), drawn(ValueType::duration, 1), drawn(ValueType::size, 0),
          drawn(ValueType::size, 1),
-         fmt::format(R"("probe": {})",
-                     enumeration({broker::probe_names.begin(), broker::probe_names.end()})),
+         fmt::format(
+             R"("probe": {})",
+             described({broker::probe_names.begin(), broker::probe_names.end()}, meaning_of_event)),
+         fmt::format(R"("event": {})", any_event()),
+         fmt::format(R"("property": {})", property_schema()), argument_definitions(),
          shared("when", "when", Inherits::no), shared("arm", "arm", Inherits::no),
-         shared("args", "args", Inherits::no), shared("args_of_random", "args", Inherits::yes),
          shared("random_kind", "faults.random.KIND", Inherits::yes),
          pattern("duration", "such as 250ms", "^" + time),
          pattern("signed_duration", "such as -5ms", "^-?" + time),

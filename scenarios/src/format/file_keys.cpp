@@ -93,17 +93,9 @@ void read_plant(Reading& in, Scenario& scenario) {
     scenario.plant = planted.front();
     if (planted.size() > 1) {
         in.error("plant", "SCN211", "only one bug can be planted at a time");
-    } else if (find_mutant(scenario.plant) == nullptr) {
-        std::vector<Candidate> candidates;
-        for (const MutantRow& row : mutant_table()) {
-            candidates.push_back({row.name});
-            candidates.push_back({row.id});
-        }
-        in.findings().add(
-            in.value_of("plant")->items.front().span, in.pointer("plant") + "/0",
-            unknown_word("SCN211",
-                         quote_json(scenario.plant) + " is not the id or name of a planted bug",
-                         scenario.plant, candidates, "`brokersim scenario doc plant` lists them"));
+    } else if (std::optional<ValueError> unknown = unknown_bug(scenario.plant)) {
+        in.findings().add(in.value_of("plant")->items.front().span, in.pointer("plant") + "/0",
+                          std::move(*unknown));
     }
 }
 
@@ -197,6 +189,19 @@ ValueError unknown_word(std::string code, std::string message, std::string_view 
     return {std::move(code), std::move(message),
             near ? fmt::format("did you mean \"{}\"?", *near) : std::move(other_help),
             near ? quote_json(*near) : ""};
+}
+
+std::optional<ValueError> unknown_bug(const std::string& bug) {
+    if (find_mutant(bug) != nullptr) {
+        return std::nullopt;
+    }
+    std::vector<Candidate> candidates;
+    for (const MutantRow& row : mutant_table()) {
+        candidates.push_back({row.name});
+        candidates.push_back({row.id});
+    }
+    return unknown_word("SCN211", quote_json(bug) + " is not the id or name of a planted bug", bug,
+                        candidates, "`brokersim scenario doc plant` lists them");
 }
 
 }  // namespace brokersim::key_tables

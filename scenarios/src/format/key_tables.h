@@ -86,6 +86,9 @@ void need_argument(Reading& in);
 /// Returns the object of "args", or "" if no argument is to be written.
 std::string write_arguments(const Writing& out, FaultKind kind, const Element& element);
 
+/// The error for a word that names no planted bug.
+std::optional<ValueError> unknown_bug(const std::string& bug);
+
 std::vector<Candidate> candidates_of(std::span<const std::string_view> words);
 /// An error about an unknown word, which suggests the nearest candidate if one is close.
 ValueError unknown_word(std::string code, std::string message, std::string_view unknown,

@@ -17,10 +17,12 @@ namespace {
 struct Synonym {
     std::string_view word;
     std::string_view help;
+    std::string_view key = {};  // if set, the row holds only in objects that have this key
 };
 constexpr std::array synonyms = {
     Synonym{"nodes", "did you mean \"brokers\"?"},
     Synonym{"replicas", "did you mean \"replication_factor\"?"},
+    Synonym{"duration", "did you mean \"for\"?", "for"},
     Synonym{"duration", "did you mean \"virtual_time\" of /run?"},
     Synonym{"percent", "did you mean \"probability\"?"},
     Synonym{"kill", "did you mean \"crash\"?"},
@@ -111,7 +113,8 @@ void ObjectReader::report_unknown(const JsonMember& member) {
             }
         }
         for (const Synonym& synonym : synonyms) {
-            if (made.help.empty() && synonym.word == member.key) {
+            if (made.help.empty() && synonym.word == member.key &&
+                (synonym.key.empty() || find_key(place_, synonym.key) != nullptr)) {
                 made.help = synonym.help;
             }
         }

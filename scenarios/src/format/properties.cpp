@@ -1,6 +1,8 @@
 // The tables of properties, anomalies, events and notes.
 #include "scenarios/src/format/properties.h"
 
+#include "broker_core/base/probes.h"
+
 #include <algorithm>
 #include <array>
 #include <string_view>
@@ -120,6 +122,12 @@ const PropertyRow properties[] = {
      "",
      "during the faults healthy quorums keep committing, followers catch up, leaderships "
      "return to the preferred replicas, and graceful stops end"},
+    {"acks_continue",
+     {"L12"},
+     true,
+     "",
+     "no partition leaves its producers without an acknowledgement for longer than "
+     "expect.max_ack_gap"},
     {"groups_progress",
      {"G4"},
      true,
@@ -149,19 +157,34 @@ constexpr std::array<std::string_view, 29> anomalies = {
     "ZOMBIE_COMMIT",
 };
 
-// Events of the simulation; the probes of the broker are events, too. node_recovered: every log of
-// the broker is read and serves. wal_sync_failed: a sync reported an error. response_lost: a
-// response to a client was lost. producer_retry: a producer retries a batch. producer_expired: a
-// producer gives up a batch after its delivery timeout. step_done: a workload step has passed all
-// its messages to the producers. member_joining, member_assigned, offsets_committed: a member of a
-// group begins to join, has its assignment, or has a commit acknowledged; their broker is the
-// coordinator. rare_probe: a broker hits a probe that no broker has hit for half a second.
-constexpr std::array<std::string_view, 15> events = {
-    "node_up",         "node_down",         "node_recovered",
-    "fault_started",   "fault_ended",       "step_done",
-    "wal_sync_failed", "response_lost",     "first_reply_after_restart",
-    "producer_retry",  "producer_expired",  "member_joining",
-    "member_assigned", "offsets_committed", "rare_probe"};
+struct EventRow {
+    std::string_view name;
+    std::string_view meaning;
+};
+
+// Events of the simulation; the probes of the broker are events, too.
+constexpr EventRow event_rows[] = {
+    {"node_up", "a broker starts"},
+    {"node_down", "a broker's process ends"},
+    {"node_recovered", "a broker has read all its logs, and serves"},
+    {"fault_started", "a fault begins"},
+    {"fault_ended", "a fault ends"},
+    {"step_done", "a step of the workload has passed all its messages to the producers"},
+    {"wal_sync_failed", "a sync reported an error"},
+    {"response_lost", "a response to a client was lost"},
+    {"first_reply_after_restart", "a restarted broker sends its first reply"},
+    {"producer_retry", "a producer retries a batch"},
+    {"producer_expired", "a producer gives up a batch after its delivery timeout"},
+    {"member_joining", "a member begins to join its group; the broker is the coordinator"},
+    {"member_assigned", "a member has its assignment; the broker is the coordinator"},
+    {"offsets_committed", "a member's commit is acknowledged; the broker is the coordinator"},
+    {"rare_probe", "a broker reaches a probe that no broker has reached for half a second"}};
+
+constexpr auto events = [] {
+    std::array<std::string_view, std::size(event_rows)> names;
+    std::ranges::transform(event_rows, names.begin(), &EventRow::name);
+    return names;
+}();
 
 constexpr std::array<std::string_view, 7> of_partitions = {
     "leader_elected",     "leader_stepped_down", "log_truncated",    "raft_committed",
@@ -186,6 +209,13 @@ std::span<const std::string_view> anomaly_codes() {
 }
 std::span<const std::string_view> world_events() {
     return events;
+}
+std::string_view meaning_of_event(std::string_view name) {
+    if (std::optional<broker::Probe> const probe = broker::probe_named(name)) {
+        return broker::probe_meanings[static_cast<std::size_t>(*probe)];
+    }
+    const auto* const row = std::ranges::find(event_rows, name, &EventRow::name);
+    return row == std::end(event_rows) ? "" : row->meaning;
 }
 std::span<const std::string_view> partition_events() {
     return of_partitions;
@@ -218,7 +248,7 @@ std::vector<std::string_view> ids_of_property(std::string_view name) {
     std::vector<std::string_view> ids;
     bool const group = name == "safety" || name == "liveness";
     for (const PropertyRow& row : properties) {
-        bool const member = group && row.liveness == (name == "liveness");
+        bool const member = name == any_property || (group && row.liveness == (name == "liveness"));
         if (row.name == name || member) {
             ids.insert(ids.end(), row.ids.begin(), row.ids.end());
         }

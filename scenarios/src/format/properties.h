@@ -20,8 +20,11 @@ struct PropertyRow {
 
 std::span<const PropertyRow> property_table();
 
-/// Returns the check ids of a property, of a group (`safety`, `liveness`), or the id itself. Empty:
-/// there is no such property.
+/// The group of all properties.
+inline constexpr std::string_view any_property = "any";
+
+/// Returns the check ids of a property, of a group (`safety`, `liveness`, `any`), or the id itself.
+/// Empty: there is no such property.
 std::vector<std::string_view> ids_of_property(std::string_view name);
 
 /// Whether `id` is a check id of a property, such as R16.
@@ -36,6 +39,9 @@ std::span<const std::string_view> anomaly_codes();
 
 /// Events that a trigger can wait for, besides the probes of the broker.
 std::span<const std::string_view> world_events();
+
+/// When one of world_events() or a probe happens; empty for other names.
+std::string_view meaning_of_event(std::string_view name);
 
 /// Probes that belong to one partition, so a trigger can name the partition.
 std::span<const std::string_view> partition_events();

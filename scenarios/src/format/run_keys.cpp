@@ -171,6 +171,9 @@ constexpr Key<ExpectSpec> expect_rows[] = {
     key<&ExpectSpec::reaches>("reaches", texts, "probes that every run must reach"),
     key<&ExpectSpec::sometimes>("sometimes", texts,
         "probes or judge notes that at least one seed must reach"),
+    key<&ExpectSpec::max_ack_gap>("max_ack_gap", duration,
+        "longest time for which a partition may leave its producers without an acknowledgement")
+        .range(ms, 24 * hour),
 };
 
 constexpr Key<ExpectSpec> share_rows[] = {

@@ -294,8 +294,9 @@ struct ExpectSpec {
     /// How many seeds to search for the violation, unless --seeds is given; 0: use run.seeds.
     std::uint64_t in_seeds_of = 0;
     VoidReason voids = VoidReason::none;
-    std::vector<std::string> reaches;    // probes that every run must reach
-    std::vector<std::string> sometimes;  // probes or judge notes that one seed must reach
+    std::vector<std::string> reaches;          // probes that every run must reach
+    std::vector<std::string> sometimes;        // probes or judge notes that one seed must reach
+    std::optional<Duration> max_ack_gap = {};  // the bound of rule L12
 };
 
 /// A seed that failed before; `run` plays it first.

@@ -7,6 +7,7 @@
 #include "scenarios/src/format/findings.h"
 #include "scenarios/src/format/key_tables.h"
 #include "scenarios/src/format/matrix.h"
+#include "scenarios/src/format/properties.h"
 #include "scenarios/src/format/writer.h"
 
 #include <fmt/format.h>
@@ -80,8 +81,27 @@ void set_variation(Findings& findings, const JsonValue& root, const std::string&
     }
 }
 
+/// Plants the bug that the name on a command line gives, and expects that some seed finds it.
+void set_plant(Findings& findings, const JsonValue& root, const std::string& bug,
+               Scenario& scenario) {
+    if (std::optional<ValueError> unknown = key_tables::unknown_bug(bug)) {
+        findings.add(root.span, "", std::move(*unknown));
+        return;
+    }
+    scenario.plant = bug;
+    scenario.expect = {.kind = ExpectSpec::Kind::violates,
+                       .violates = std::string{any_property},
+                       .max_ack_gap = scenario.expect.max_ack_gap};
+    if (scenario.run.seed_list.empty()) {
+        scenario.expect.in_seeds_at_least_ppb = 0;
+    }
+    scenario.regressions.clear();
+    scenario.hash = hash_scenario(scenario);
+}
+
 ParseOutcome parse(ChildPath at, const std::optional<std::string>& text) {
-    std::string const variation = take_variation(at.suffix);
+    std::string const variation = take_path_option(at.suffix, variation_mark);
+    std::string const bug = take_path_option(at.suffix, plant_mark);
     Findings findings;
     ParseOutcome outcome;
     std::optional<JsonValue> const root = load_tree(findings, at.path, text);
@@ -98,6 +118,9 @@ ParseOutcome parse(ChildPath at, const std::optional<std::string>& text) {
         }
         if (outcome.scenario && !variation.empty()) {
             set_variation(findings, *root, variation, *outcome.scenario);
+        }
+        if (outcome.scenario && !bug.empty()) {
+            set_plant(findings, *root, bug, *outcome.scenario);
         }
     }
     outcome.diagnostics = std::move(findings.diagnostics);

@@ -20,9 +20,9 @@ struct ParseOutcome {
     std::vector<std::string> children;
 };
 
-/// Reads the file at `path` and the files it extends. "PATH@SUFFIX" is one child of a matrix, or a
-/// variation (varied_path()). Never throws because of the content of a file. Limits: 1 MiB per
-/// file, 64 files, 64 children and 500 diagnostics.
+/// Reads the file at `path` and the files it extends. "PATH@SUFFIX" is one child of a matrix, or
+/// has options (files/varied_path.h). Never throws because of the content of a file. Limits: 1 MiB
+/// per file, 64 files, 64 children and 500 diagnostics.
 ParseOutcome parse_scenario(const std::string& path);
 
 /// Parses `text` as if it were the file at `path`; the files it extends are read from disk.

@@ -10,7 +10,7 @@ namespace brokersim {
 
 tl::expected<Scenario*, std::string> ScenarioCache::get(const std::string& path) {
     ChildPath child = split_child(path);
-    auto variation = read_variation(take_variation(child.suffix));
+    auto variation = read_variation(take_path_option(child.suffix, variation_mark));
     if (!variation) {
         return tl::unexpected(variation.error() + "\n");
     }

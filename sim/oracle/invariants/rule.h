@@ -319,6 +319,9 @@
 // L11 sim/oracle/shutdown_watch.h, sim/world/shutdown_rule.h
 //     A graceful stop ends within its grace period. The broker waits for a successor no longer than
 //     raft.transfer_timeout, and for its disk only while operations are in flight or being retried.
+// L12 reports/history/ack_gap.h, sim/run/verdict.cpp
+//     If the scenario has expect.max_ack_gap, no partition leaves its producers without an
+//     acknowledgement for longer.
 #pragma once
 
 #include <array>
@@ -337,18 +340,18 @@ enum class Rule : std::uint8_t {
     b1, b2, b3, b5, b6, b7, b9, b10, b11, b12, b13, b14, b15, b16, b17, b18, b19, b20, b21,
     b22,
     g1, g2, g3, g4, g5, g6,
-    l1, l2, l3, l4, l5, l6, l7, l8, l9, l10, l11,
+    l1, l2, l3, l4, l5, l6, l7, l8, l9, l10, l11, l12,
     // clang-format on
 };
 
-inline constexpr std::array<std::string_view, 68> rule_names = {
+inline constexpr std::array<std::string_view, 69> rule_names = {
     "R1",  "R2",  "R3",  "R4",  "R5",  "R6",  "R7",  "R8",  "R9",  "R10", "R11", "R12",
     "R13", "R14", "R15", "R16", "R17", "R18", "R19", "R20", "R21", "R22", "R23", "R24",
     "R25", "R26", "R27", "R28", "R29", "R30", "R31", "B1",  "B2",  "B3",  "B5",  "B6",
     "B7",  "B9",  "B10", "B11", "B12", "B13", "B14", "B15", "B16", "B17", "B18", "B19",
     "B20", "B21", "B22", "G1",  "G2",  "G3",  "G4",  "G5",  "G6",  "L1",  "L2",  "L3",
-    "L4",  "L5",  "L6",  "L7",  "L8",  "L9",  "L10", "L11"};
-static_assert(rule_names.size() == static_cast<std::size_t>(Rule::l11) + 1);
+    "L4",  "L5",  "L6",  "L7",  "L8",  "L9",  "L10", "L11", "L12"};
+static_assert(rule_names.size() == static_cast<std::size_t>(Rule::l12) + 1);
 
 constexpr std::string_view name_of(Rule rule) {
     return rule_names[static_cast<std::size_t>(rule)];

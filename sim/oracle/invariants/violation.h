@@ -8,6 +8,7 @@
 
 #include "broker_core/base/ids.h"
 #include "broker_core/base/time.h"
+#include "reports/terms/exhibit.h"
 #include "sim/oracle/invariants/rule.h"
 #include "sim/oracle/post_mortem/symptoms.h"
 
@@ -35,6 +36,7 @@ struct Violation {
     // The entry of a log that it is about; index 0: none.
     std::uint32_t partition = 0;
     std::uint64_t index = 0;
+    reports::Exhibit exhibit = {};
 };
 
 /// One breach of a rule, while it happens.
@@ -110,6 +112,13 @@ public:
     void add_check(const std::string& place, std::uint32_t node, Text text) {
         if (Violation* const first = note("CHECK", place, node)) {
             first->text = text();
+        }
+    }
+    /// Gives each violation from list()[first] on the exhibit that make(violation) returns.
+    template <class Make>
+    void add_exhibits(std::size_t first, Make make) {
+        for (std::size_t i = first; i < list_.size(); ++i) {
+            list_[i].exhibit = make(list_[i]);
         }
     }
     [[nodiscard]] const std::vector<Symptom>& symptoms() const { return symptoms_; }
