@@ -1,7 +1,7 @@
 brokersim_library(brokersim_pages brokersim::pages NOT_IN_RUNS
-    SOURCES campaign_page.cpp client_chart.cpp
-            jepsen.cpp junit.cpp page.cpp perfetto.cpp run_chart.cpp run_page.cpp
-            run_picture.cpp shiviz.cpp surfaces.cpp untested_text.cpp
+    SOURCES bug_card.cpp campaign_page.cpp campaign_words.cpp client_chart.cpp coverage_sections.cpp
+            document_html.cpp document_markdown.cpp jepsen.cpp junit.cpp page.cpp perfetto.cpp
+            run_chart.cpp run_page.cpp run_picture.cpp shiviz.cpp surfaces.cpp
     LINK brokersim::results)
 
 # The script and the style sheet of run pictures, as text for the C++ source that writes them.

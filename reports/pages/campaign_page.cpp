@@ -1,117 +1,158 @@
-// Renders the findings first, then the coverage: canaries, faults, probes and checks.
+// The page from top to bottom: verdict, bugs, changes, discovery, coverage, scenarios.
 #include "reports/pages/campaign_page.h"
 
-#include "files/escape.h"
-#include "reports/pages/page.h"
-#include "reports/pages/untested_text.h"
+#include "reports/pages/bug_card.h"
+#include "reports/pages/campaign_words.h"
+#include "reports/pages/coverage_sections.h"
+#include "reports/pages/document.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
-#include <sstream>
+#include <algorithm>
+#include <span>
 
 namespace brokersim::reports {
 namespace {
 
-std::string verdict_of(const Summary& summary) {
-    std::vector<Problem> const problems = problems_of(summary);
-    std::string verdict = "no new finding";
-    if (summary.red() > 0) {
-        verdict = fmt::format("red signatures: {}", summary.red());
-    } else if (!problems.empty()) {
-        verdict = summary.is_incomplete() ? "incomplete" : "not passed";
+using Style = Piece::Style;
+
+/// The first items, and one that counts the others.
+std::vector<Pieces> first_of(std::vector<Pieces> items) {
+    constexpr std::size_t shown_max = 50;
+    if (std::size_t const count = items.size(); count > shown_max) {
+        items.resize(shown_max);
+        items.push_back({fmt::format("{} more are in summary.json", count - shown_max)});
     }
-    std::string out = fmt::format("<h1><span class=\"verdict {}\">{}</span></h1>\n",
-                                  summary.red() > 0 || !problems.empty() ? "bad" : "good", verdict);
-    for (const Problem& problem : problems) {
-        out += fmt::format("<p class=\"bad\">{}</p>\n", escape_xml(problem.line()));
-    }
-    std::istringstream caveats{caveats_text(summary)};
-    for (std::string line; std::getline(caveats, line);) {
-        out += fmt::format("<p>{}</p>\n", escape_xml(line));
-    }
-    return out;
+    return items;
 }
 
-std::string findings_of(const Summary& summary, const std::string& link_base) {
-    if (summary.findings.empty()) {
-        return "<p>No rule was violated in a scenario that must pass.</p>\n";
+void write_verdict(Document& document, const Summary& summary) {
+    bool const is_red = summary.is_red();
+    document.title(is_red ? Document::Tone::bad : Document::Tone::good, is_red ? "Red" : "Green",
+                   verdict_sentence(summary));
+    std::vector<Pieces> items;
+    for (const Problem& problem : problems_of(summary)) {
+        items.push_back({{Style::bold, problem.name}, ": " + problem.text});
     }
-    std::string out;
-    for (const SummaryFinding& finding : summary.findings) {
-        out += fmt::format(
-            "<{0}><code>{1}</code> <span class=\"{2}\">{3}</span></{0}>\n<p>{4}{5} seeds. "
-            "{6}</p>\n",
-            finding.is_repeated ? "h4" : "h3", escape_xml(title_of(finding.row)),
-            finding.state == SummaryFinding::State::known ? "soft" : "bad", name_of(finding.state),
-            finding.is_repeated ? "Probably the same bug as above. " : "", finding.row.seeds,
-            escape_xml(finding.note));
-        for (const SeedResult& seed : finding.row.shortest) {
-            bool const has_page = !is_unseen(seed) && seed.mutant.empty();
-            out += fmt::format(
-                "<p>{} <a href=\"{}/{}\">{} {:#x}</a></p>\n", escape_xml(seed.summary),
-                escape_url_path(link_base) + escape_xml(bundle_path(seed)),
-                has_page ? "report.html" : "repro.json", escape_xml(seed.scenario), seed.seed);
-            out += html_command("to reproduce it", repro_command(summary.manifest, seed));
-        }
+    if (!items.empty()) {
+        document.list(first_of(std::move(items)));
     }
-    return out;
 }
 
-std::string faults_of(const Summary& summary) {
-    std::vector<std::vector<std::string>> rows;
-    for (const auto& [kind, sums] : summary.faults) {
-        rows.push_back({kind, fmt::format("{}", sums.elements.scheduled),
-                        fmt::format("{}", sums.elements.effective), fmt::format("{}", sums.seeds),
-                        fmt::format("{}", sums.seeds_effective)});
+void write_bugs(Document& document, const Summary& summary) {
+    constexpr std::size_t cards_max = 50;
+    for (const SummaryBug& bug :
+         std::span{summary.bugs}.first(std::min(summary.bugs.size(), cards_max))) {
+        write_card(document, summary, bug);
     }
-    return html_table({"fault", "scheduled", "effective", "seeds with it", "seeds with an effect"},
-                      rows);
+    if (summary.bugs.size() > cards_max) {
+        document.paragraph(
+            {fmt::format("{} more bugs are in summary.json.", summary.bugs.size() - cards_max)});
+    }
+    for (const std::string& line : unseen_known_of(summary)) {
+        document.paragraph({line});
+    }
 }
 
-std::string canaries_of(const Summary& summary) {
-    std::vector<std::vector<std::string>> rows;
-    for (const Canary& canary : summary.canaries) {
-        rows.push_back(
-            {canary.scenario, canary.mutant, fmt::format("{}", canary.seeds),
-             canary.is_found() ? fmt::format("found in {}", canary.found) : "NOT FOUND"});
+void write_commits(Document& document, const Summary& summary) {
+    const Comparison& comparison = *summary.comparison;
+    std::string const previous =
+        fmt::format("The previous campaign ran {}", stamp_words(comparison.previous));
+    if (comparison.commits.empty()) {
+        bool const is_same = !summary.manifest.commit.empty() &&
+                             summary.manifest.commit == comparison.previous.commit;
+        document.paragraph({previous + (is_same ? ", the same commit." : ".")});
+        return;
     }
-    return html_table({"scenario", "planted bug", "seeds", "result"}, rows);
+    document.paragraph(
+        {fmt::format("{}. {} since:", previous, count_of(comparison.commits.size(), "commit"))});
+    std::vector<Pieces> items;
+    for (const std::string& commit : comparison.commits) {
+        std::size_t const blank = std::min(commit.find(' '), commit.size());
+        items.push_back({{Style::code, commit.substr(0, blank)}, commit.substr(blank)});
+    }
+    document.list(first_of(std::move(items)));
 }
 
-std::string list_of(const std::vector<std::string>& items) {
-    std::string out = "<ul>";
-    for (const std::string& item : items) {
-        out += fmt::format("<li>{}</li>\n", escape_xml(item));
+void write_comparison(Document& document, const Summary& summary) {
+    const Comparison& comparison = *summary.comparison;
+    document.heading("Since the previous campaign");
+    write_commits(document, summary);
+    for (const BugRecord& absent : comparison.absent) {
+        document.paragraph({{Style::bold, "No longer seen:"},
+                            fmt::format(" {}. {}", absent.title, absence_sentence(absent))});
     }
-    return out + "</ul>\n";
+    std::vector<Pieces> less;
+    for (const LessReached& probe : comparison.less_reached) {
+        less.push_back(probe_pieces(summary, probe.probe));
+        less.back().emplace_back(fmt::format(": {} instead of about {:.0f}",
+                                             count_of(probe.runs, "run"), probe.expected));
+    }
+    for (const std::string& function : comparison.no_longer_entered) {
+        less.push_back({{Style::code, function}});
+    }
+    document.paragraph({less.empty() ? "The runs reach nothing markedly less often than before."
+                                     : "The runs reach this less than half as often as before:"});
+    if (!less.empty()) {
+        document.list(first_of(std::move(less)));
+    }
+}
+
+void write_scenarios(Document& document, const Summary& summary) {
+    constexpr double nanoseconds_per_hour = 3.6e12;
+    document.heading("Scenarios");
+    document.paragraph({fmt::format(
+        "A run is one scenario with one seed. Of {}, {} passed and {} failed; {} proved nothing "
+        "({} void, {} inconclusive). They simulated {:.1f} hours, with {}.",
+        count_of(summary.seeds, "run"), summary.passed, summary.failed,
+        summary.voided + summary.inconclusive, summary.voided, summary.inconclusive,
+        static_cast<double>(summary.virtual_ns) / nanoseconds_per_hour,
+        count_of(static_cast<std::uint64_t>(summary.acked), "acknowledged message"))});
+    std::vector<std::pair<std::string, ScenarioCounts>> sorted(summary.scenarios.begin(),
+                                                               summary.scenarios.end());
+    std::ranges::stable_sort(sorted, std::greater{}, [](const auto& one) {
+        return std::pair{one.second.failed, one.second.seeds};
+    });
+    Document::Rows rows;
+    for (const auto& [name, counts] : sorted) {
+        rows.push_back({name, std::to_string(counts.seeds), std::to_string(counts.failed)});
+    }
+    constexpr std::ptrdiff_t open_max = 10;
+    auto const rest = rows.begin() + std::min(std::ssize(rows), open_max);
+    document.table({"scenario", "runs", "failed"}, {rows.begin(), rest});
+    if (rest != rows.end()) {
+        document.begin_fold(fmt::format("The other {}", rows.end() - rest));
+        document.table({"scenario", "runs", "failed"}, {rest, rows.end()});
+        document.end_fold();
+    }
+    document.paragraph({"Campaign seed ",
+                        {Style::code, fmt::format("{:#x}", summary.manifest.campaign_seed)},
+                        ", hash of the sources ",
+                        {Style::code, summary.manifest.source},
+                        "."});
+}
+
+std::string written(Document& document, const Summary& summary) {
+    write_verdict(document, summary);
+    write_bugs(document, summary);
+    if (summary.comparison) {
+        write_comparison(document, summary);
+    }
+    write_discovery(document, summary);
+    write_coverage(document, summary);
+    write_scenarios(document, summary);
+    return document.finish();
 }
 
 }  // namespace
 
 std::string campaign_page(const Summary& summary, const std::string& link_base) {
-    constexpr double nanoseconds_per_hour = 3.6e12;
-    std::string body = verdict_of(summary);
-    body += html_table(
-        {"seeds", "passed", "failed", "void", "inconclusive", "virtual hours", "acknowledged"},
-        {{fmt::format("{}", summary.seeds), fmt::format("{}", summary.passed),
-          fmt::format("{}", summary.failed), fmt::format("{}", summary.voided),
-          fmt::format("{}", summary.inconclusive),
-          fmt::format("{:.1f}", static_cast<double>(summary.virtual_ns) / nanoseconds_per_hour),
-          fmt::format("{}", summary.acked)}});
-    body += html_section("Findings", findings_of(summary, link_base));
-    if (!summary.canaries.empty()) {
-        body += html_section("Planted bugs that had to be found", canaries_of(summary),
-                             summary.canaries_found());
-    }
-    body += untested_html(summary.untested);
-    body += html_section("Faults", faults_of(summary));
-    if (!summary.probes_missed.empty()) {
-        body += html_section("Never reached", list_of(summary.probes_missed));
-    }
-    if (std::vector<std::string> const never = never_made(summary.checks); !never.empty()) {
-        body += html_section("Checks never made", list_of(never));
-    }
-    return html_page("brokersim campaign", body);
+    return written(*html_document(link_base), summary);
+}
+
+std::string summary_markdown(const Summary& summary) {
+    constexpr std::size_t bytes_max = 900'000;  // GitHub rejects a step summary above 1024 KiB
+    return written(*markdown_document(bytes_max), summary);
 }
 
 }  // namespace brokersim::reports

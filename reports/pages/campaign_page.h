@@ -1,4 +1,4 @@
-// Campaign page: the results of a campaign on one HTML page, made from its summary.
+// Campaign page: the results of a campaign for people, as HTML and with the same words as Markdown.
 #pragma once
 
 #include "reports/results/summary.h"
@@ -10,5 +10,8 @@ namespace brokersim::reports {
 /// link_base: the path from the page to the campaign's folder, which has the bundles; it is empty
 /// or ends with a slash.
 std::string campaign_page(const Summary& summary, const std::string& link_base = "");
+
+/// For the summary of a CI job: at most 900 KB, and its end is left out if it is longer.
+std::string summary_markdown(const Summary& summary);
 
 }  // namespace brokersim::reports

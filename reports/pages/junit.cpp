@@ -1,6 +1,7 @@
 // Renders a summary as JUnit XML: findings and other problems of the campaign become failed cases.
 #include "broker_core/base/append_text.h"
 #include "files/escape.h"
+#include "reports/pages/campaign_words.h"
 #include "reports/results/bugs.h"
 #include "reports/results/summary.h"
 
@@ -13,8 +14,9 @@
 namespace brokersim::reports {
 namespace {
 
-/// The failures of one bug (bugs.h), or of one group of known findings.
+/// The failures of one bug.
 struct Case {
+    const SummaryBug* bug = nullptr;
     const SeedResult* seed = nullptr;  // the representative seed, as in the other reports
     bool known = false;
     std::vector<const SeedResult*> more;
@@ -28,18 +30,15 @@ struct Suite {
     std::map<std::string, std::uint64_t> elsewhere;
 };
 
-/// The cases, in the order of the findings.
+/// The cases, in the order of the bugs.
 std::vector<Case> cases_of(const Summary& summary, const std::vector<SeedResult>& seeds) {
     std::vector<Case> cases;
-    std::map<std::pair<std::string, bool>, std::size_t> by_bug;
     std::map<std::pair<std::string, std::string>, std::size_t> by_row;
-    for (const SummaryFinding& finding : summary.findings) {
-        bool const known = finding.state == SummaryFinding::State::known;
-        auto const [place, is_new] = by_bug.try_emplace({finding.bug, known}, cases.size());
-        if (is_new) {
-            cases.push_back(Case{&finding.row.shortest.front(), known, {}});
+    for (const SummaryBug& bug : summary.bugs) {
+        for (const SummaryFinding& finding : bug.findings) {
+            by_row[{finding.row.signature, finding.row.symptom}] = cases.size();
         }
-        by_row[{finding.row.signature, finding.row.symptom}] = place->second;
+        cases.push_back(Case{&bug, &bug.example(), bug.is_tolerated(), {}});
     }
     for (const SeedResult& seed : seeds) {
         auto const place = by_row.find({seed.signature, first_symptom(seed)});
@@ -78,16 +77,18 @@ std::string case_text(const Summary& summary, const std::string& suite, const Ca
         "   <properties><property name=\"seed\" value=\"{:#x}\"/>"
         "<property name=\"source\" value=\"{}\"/>"
         "<property name=\"trace_hash\" value=\"{:016x}\"/>"
-        "<property name=\"signature\" value=\"{}\"/></properties>\n",
+        "<property name=\"signature\" value=\"{}\"/>"
+        "<property name=\"bug\" value=\"{}\"/></properties>\n",
         escape_xml(suite), seed.seed, seed.seed, escape_xml(summary.manifest.source),
-        seed.trace_hash, escape_xml(seed.signature));
+        seed.trace_hash, escape_xml(seed.signature), escape_xml(one.bug->name()));
     if (one.known) {
         text += fmt::format("   <skipped message=\"known: {}\"/>\n", escape_xml(seed.signature));
     } else {
-        text += fmt::format("   <failure message=\"{}\">{}\n{}{}</failure>\n",
-                            escape_xml(seed.signature),
-                            escape_xml(repro_command(summary.manifest, seed)),
-                            escape_xml(seed.summary), escape_xml(more_text(one)));
+        text +=
+            fmt::format("   <failure message=\"{}\">{}\n{}{}\nto tolerate it: {}</failure>\n",
+                        escape_xml(seed.signature),
+                        escape_xml(repro_command(summary.manifest, seed)), escape_xml(seed.summary),
+                        escape_xml(more_text(one)), escape_xml(known_entry(summary, *one.bug)));
     }
     return text + "  </testcase>\n";
 }

@@ -1,4 +1,5 @@
 brokersim_library(brokersim_results brokersim::results NOT_IN_RUNS
-    SOURCES bugs.cpp bundle.cpp groups.cpp manifest.cpp merge.cpp reached_code.cpp results.cpp
-            store.cpp summary.cpp summary_json.cpp
+    SOURCES bugs.cpp bundle.cpp comparison.cpp discovery.cpp groups.cpp known.cpp manifest.cpp
+            merge.cpp previous_campaign.cpp reached_code.cpp results.cpp store.cpp summary.cpp
+            summary_json.cpp triage.cpp
     LINK brokersim::diagnosis nlohmann_json::nlohmann_json SQLite::SQLite3)

@@ -146,4 +146,33 @@ std::map<std::string, std::string> bugs_of(const std::vector<const SeedResult*>&
     return names;
 }
 
+void BugMarks::add(const std::vector<std::string>& more) {
+    std::set<std::string> all{symptoms.begin(), symptoms.end()};
+    all.insert(more.begin(), more.end());
+    symptoms.assign(all.begin(), all.end());
+}
+
+BugMarks marks_of(std::string name, const std::vector<const SeedResult*>& failures) {
+    std::vector<std::string> symptoms;
+    symptoms.reserve(failures.size());
+    for (const SeedResult* const failure : failures) {
+        symptoms.push_back(first_symptom(*failure));
+    }
+    BugMarks marks{std::move(name), {}};
+    marks.add(symptoms);
+    return marks;
+}
+
+std::set<std::string> symptoms_shown(const BugMarks& bug,
+                                     const std::vector<const SeedResult*>& failures) {
+    std::set<std::string> shown;
+    for (const SeedResult* const failure : failures) {
+        std::string symptom = first_symptom(*failure);
+        if (symptom == bug.name || std::ranges::count(bug.symptoms, symptom) > 0) {
+            shown.insert(std::move(symptom));
+        }
+    }
+    return shown;
+}
+
 }  // namespace brokersim::reports

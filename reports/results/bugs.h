@@ -24,6 +24,7 @@
 #include "reports/results/results.h"
 
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -37,5 +38,18 @@ std::string first_symptom(const SeedResult& failure);
 /// Maps each first symptom to the name of its bug, which is that bug's most frequent first symptom.
 /// The order of the failures does not matter.
 std::map<std::string, std::string> bugs_of(const std::vector<const SeedResult*>& failures);
+
+/// Identifies a bug across campaigns.
+struct BugMarks {
+    std::string name;
+    std::vector<std::string> symptoms;  // the first symptoms of its failures, sorted
+
+    void add(const std::vector<std::string>& more);
+};
+BugMarks marks_of(std::string name, const std::vector<const SeedResult*>& failures);
+
+/// The first symptoms of those failures that belong to this bug.
+std::set<std::string> symptoms_shown(const BugMarks& bug,
+                                     const std::vector<const SeedResult*>& failures);
 
 }  // namespace brokersim::reports

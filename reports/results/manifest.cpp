@@ -63,6 +63,13 @@ std::string to_json(const Manifest& manifest) {
         object["search"] = "guided";
         object["since"] = manifest.since;
     }
+    if (!manifest.began.empty()) {
+        object["began"] = manifest.began;
+    }
+    if (!manifest.previous.empty()) {
+        object["previous"] = manifest.previous;
+        object["only_new"] = manifest.only_new;
+    }
     if (manifest.timeout_ns) {
         object["timeout_ns"] = *manifest.timeout_ns;
     }
@@ -101,6 +108,9 @@ tl::expected<Manifest, std::string> parse_manifest(std::string_view json) {
         manifest.pins = object.value("pins", std::vector<std::string>{});
         manifest.is_guided = object.value("search", std::string{}) == "guided";
         manifest.since = object.value("since", std::string{});
+        manifest.began = object.value("began", std::string{});
+        manifest.previous = object.value("previous", std::string{});
+        manifest.only_new = object.value("only_new", false);
         if (object.contains("timeout_ns")) {
             manifest.timeout_ns = object.at("timeout_ns").get<std::int64_t>();
         }

@@ -68,6 +68,10 @@ struct Manifest {
     // How the shard that wrote the manifest searches; --resume reuses them.
     bool is_guided = false;
     std::string since = {};  // a commit
+    std::string began = {};  // "2027-01-05T01:17:00Z"; empty in older campaigns
+    // The campaign to compare with, and whether its bugs are tolerated; --resume reuses them.
+    std::string previous = {};
+    bool only_new = false;
 };
 /// Hashes of the scenarios that must not pass.
 std::set<std::string> canary_hashes(const Manifest& manifest);

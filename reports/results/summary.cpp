@@ -7,8 +7,6 @@
 #include "files/installation.h"
 #include "files/varied_path.h"
 #include "reports/diagnosis/diagnosis.h"
-#include "reports/results/bugs.h"
-#include "reports/results/groups.h"
 #include "reports/results/swarms.h"
 
 #include <fmt/format.h>
@@ -18,70 +16,6 @@
 
 namespace brokersim::reports {
 namespace {
-
-SummaryFinding judged(SignatureRow row, const std::vector<KnownFinding>& known,
-                      std::string_view today) {
-    SummaryFinding finding;
-    const KnownFinding* at = nullptr;  // the matching known finding that expires last
-    for (const KnownFinding& one : known) {
-        if (one.signature == row.signature && (at == nullptr || one.until > at->until)) {
-            at = &one;
-        }
-    }
-    if (at != nullptr) {
-        finding.state =
-            at->has_expired(today) ? SummaryFinding::State::expired : SummaryFinding::State::known;
-        finding.note = fmt::format("{} until {} {}", at->issue, at->until, at->note);
-    }
-    finding.group = group_of(row.signature);
-    finding.row = std::move(row);
-    return finding;
-}
-
-/// Sets SummaryFinding::bug. Known findings are not clustered, so that they cannot hide a new one.
-void name_bugs(const Merge& merge, std::vector<SummaryFinding>& findings) {
-    std::set<std::string_view> red;
-    for (const SummaryFinding& finding : findings) {
-        if (finding.state != SummaryFinding::State::known) {
-            red.insert(finding.row.signature);
-        }
-    }
-    std::vector<SeedResult> const seeds = merge.seeds();
-    std::vector<const SeedResult*> failures;
-    for (const SeedResult& seed : seeds) {
-        if (is_finding(seed) && red.contains(seed.signature)) {
-            failures.push_back(&seed);
-        }
-    }
-    std::map<std::string, std::string> const bugs = bugs_of(failures);
-    for (SummaryFinding& finding : findings) {
-        finding.bug =
-            red.contains(finding.row.signature) ? bugs.at(finding.row.symptom) : finding.group;
-    }
-}
-
-/// Reorders the findings so that those of one bug are adjacent and known ones come last.
-void put_bugs_together(std::vector<SummaryFinding>& findings) {
-    std::map<std::string, std::size_t> places;  // each bug's rank, by its first finding
-    auto const place_of = [&](const SummaryFinding& finding) {
-        return finding.state == SummaryFinding::State::known
-                   ? findings.size()
-                   : places.emplace(finding.bug, places.size()).first->second;
-    };
-    std::vector<std::pair<std::size_t, std::size_t>> order;  // (rank of the bug, old index)
-    for (std::size_t i = 0; i < findings.size(); ++i) {
-        order.emplace_back(place_of(findings[i]), i);
-    }
-    std::sort(order.begin(), order.end());
-    std::vector<SummaryFinding> ordered;
-    for (std::size_t i = 0; i < order.size(); ++i) {
-        SummaryFinding& next = findings[order[i].second];
-        next.is_repeated = next.state != SummaryFinding::State::known && i > 0 &&
-                           order[i - 1].first == order[i].first;
-        ordered.push_back(std::move(next));
-    }
-    findings = std::move(ordered);
-}
 
 /// The sums of one scenario of the campaign.
 struct ScenarioSums {
@@ -96,6 +30,7 @@ void add_chunks(const Merge& merge, Summary& summary) {
     std::map<std::string, ScenarioSums> by_scenario;
     for (const auto& [number, chunk] : merge.chunks()) {
         ++summary.chunks;
+        summary.cpu_ns += chunk.cpu_ns > 0 ? chunk.cpu_ns : chunk.wall_ns;
         if (!chunk.mutant.empty() || must_not_pass.contains(chunk.scenario_hash)) {
             Canary& canary = canaries[{chunk.scenario_hash, chunk.scenario}];
             canary.scenario = chunk.scenario;
@@ -177,15 +112,9 @@ std::uint64_t seeds_judged(const Merge& merge, const std::string& scenario) {
 }
 
 /// Sorts the known findings that did not occur into looks_fixed and not_seen.
-void add_absent(const Merge& merge, const std::vector<KnownFinding>& known, Summary& summary) {
-    for (const KnownFinding& one : known) {
-        bool const seen = std::any_of(
-            summary.findings.begin(), summary.findings.end(),
-            [&](const SummaryFinding& finding) { return finding.row.signature == one.signature; });
-        if (seen) {
-            continue;
-        }
-        std::string text = one.signature + " (" + one.issue + ")";
+void add_absent(const Merge& merge, const std::vector<KnownFinding>& absent, Summary& summary) {
+    for (const KnownFinding& one : absent) {
+        std::string text = one.name() + (one.issue.empty() ? "" : " (" + one.issue + ")");
         std::uint64_t const seeds = one.scenario.empty() ? summary.seeds - summary.searched.runs
                                                          : seeds_judged(merge, one.scenario);
         bool const may_be_elsewhere = one.scenario.empty() && !summary.sampled_all();
@@ -203,23 +132,86 @@ void add_absent(const Merge& merge, const std::vector<KnownFinding>& known, Summ
     }
 }
 
-}  // namespace
-
-std::uint64_t Summary::red() const {
-    std::set<std::string_view> signatures;
-    for (const SummaryFinding& finding : findings) {
-        if (finding.state != SummaryFinding::State::known) {
-            signatures.insert(finding.row.signature);
+/// A scenario that takes no part in the weighted draw gets no more seeds in a longer campaign, so
+/// all that it shows counts as certain.
+void add_discovery(const Merge& merge, Summary& summary) {
+    std::set<std::string> drawn;
+    for (const CampaignScenario& one : summary.manifest.scenarios) {
+        if (one.drawn) {
+            drawn.insert(one.name);
         }
     }
-    return signatures.size();
+    std::set<std::string> const canaries = canary_hashes(summary.manifest);
+    std::map<std::uint32_t, std::uint64_t> runs;  // by probe
+    std::set<std::uint32_t> certain;
+    for (const auto& [number, chunk] : merge.chunks()) {
+        if (!chunk.mutant.empty() || canaries.contains(chunk.scenario_hash)) {
+            continue;
+        }
+        if (!drawn.contains(chunk.scenario) || chunk.probe_seeds.size() != chunk.probes.size()) {
+            certain.insert(chunk.probes.begin(), chunk.probes.end());
+            continue;
+        }
+        ProbeShares* const shares =
+            chunk.is_searched() ? nullptr : &summary.probe_shares[chunk.scenario];
+        for (std::size_t i = 0; i < chunk.probes.size(); ++i) {
+            runs[chunk.probes[i]] += chunk.probe_seeds[i];
+            if (shares != nullptr && chunk.probes[i] < broker::probe_count) {
+                shares->reached[std::string{broker::probe_names[chunk.probes[i]]}] +=
+                    chunk.probe_seeds[i];
+            }
+        }
+        if (shares != nullptr) {
+            shares->runs += chunk.seeds;
+        }
+    }
+    summary.probe_discovery.certain = certain.size();
+    for (const auto& [probe, count] : runs) {
+        if (!certain.contains(probe)) {
+            summary.probe_discovery.sightings.push_back(count);
+        }
+    }
+    for (const SummaryBug& bug : summary.bugs) {
+        summary.bug_discovery.sightings.push_back(bug.runs);
+    }
 }
 
-std::uint64_t Summary::bugs() const {
-    return static_cast<std::uint64_t>(
-        std::count_if(findings.begin(), findings.end(), [](const SummaryFinding& finding) {
-            return finding.state != SummaryFinding::State::known && !finding.is_repeated;
-        }));
+Comparison compare(const PreviousCampaign& previous, const Summary& summary,
+                   std::vector<BugRecord> absent) {
+    Comparison comparison{.previous = previous.stamp,
+                          .absent = std::move(absent),
+                          .less_reached = less_reached(previous.probes, summary.probe_shares)};
+    for (const UntestedFunction& function : summary.untested.functions) {
+        if (previous.never_entered && !function.is_entered &&
+            !previous.never_entered->contains(function.file + " " + function.function)) {
+            comparison.no_longer_entered.push_back(text_of(function));
+        }
+    }
+    return comparison;
+}
+
+void add_bugs(const Merge& merge, const Background& background, Summary& summary) {
+    std::map<std::string, std::uint64_t> runs;
+    for (const auto& [name, counts] : summary.scenarios) {
+        runs[name] = counts.seeds;
+    }
+    Triage sorted = triage(merge, runs, summary.stamp(), background);
+    summary.bugs = std::move(sorted.bugs);
+    add_absent(merge, sorted.not_seen, summary);
+    add_discovery(merge, summary);
+    if (background.previous) {
+        summary.comparison = compare(*background.previous, summary, std::move(sorted.absent));
+    }
+}
+
+}  // namespace
+
+std::uint64_t Summary::red_bugs() const {
+    return static_cast<std::uint64_t>(std::ranges::count(bugs, false, &SummaryBug::is_tolerated));
+}
+
+bool Summary::is_red() const {
+    return red_bugs() > 0 || !problems_of(*this).empty();
 }
 
 bool Summary::canaries_found() const {
@@ -311,11 +303,11 @@ std::vector<Problem> problems_of(const Summary& summary) {
     return problems;
 }
 
-Summary summarise(const Merge& merge, const Manifest& manifest,
-                  const std::vector<KnownFinding>& known, std::string_view today,
+Summary summarise(const Merge& merge, const Manifest& manifest, const Background& background,
                   std::vector<Hole> holes) {
     Summary summary;
     summary.manifest = manifest;
+    summary.today = background.today;
     add_chunks(merge, summary);
     summary.nothing_ran = std::ranges::all_of(manifest.scenarios, &CampaignScenario::is_canary)
                               ? summary.chunks == 0
@@ -329,19 +321,10 @@ Summary summarise(const Merge& merge, const Manifest& manifest,
                 }
             }
             summary.planted.push_back(std::move(row));
-        } else {
-            summary.findings.push_back(judged(std::move(row), known, today));
         }
     }
-    std::stable_sort(summary.findings.begin(), summary.findings.end(),
-                     [](const SummaryFinding& a, const SummaryFinding& b) {
-                         bool const a_known = a.state == SummaryFinding::State::known;
-                         bool const b_known = b.state == SummaryFinding::State::known;
-                         return !a_known && b_known;
-                     });
-    name_bugs(merge, summary.findings);
-    put_bugs_together(summary.findings);
-    add_absent(merge, known, summary);
+    summary.untested = untested_of(merge.code());
+    add_bugs(merge, background, summary);
     for (const auto& [kind, sums] : summary.faults) {
         if (std::string weak = weakness_of(kind, sums); !weak.empty()) {
             summary.weak_faults.push_back(std::move(weak));
@@ -370,39 +353,30 @@ Summary summarise(const Merge& merge, const Manifest& manifest,
             "is lost, if its bundle is not in findings/",
             chunk->chunk, chunk->scenario, chunk->failed));
     }
-    summary.untested = untested_of(merge.code());
     summary.torn = merge.torn();
     summary.duplicates = merge.duplicates();
     return summary;
 }
 
-std::string_view name_of(SummaryFinding::State state) {
-    switch (state) {
-        case SummaryFinding::State::fresh:
-            return "new";
-        case SummaryFinding::State::known:
-            return "known";
-        case SummaryFinding::State::expired:
-            return "known, past its date";
-    }
-    return "";
-}
-
-std::string repro_command(const Manifest& manifest, const SeedResult& seed) {
+std::string replay_command(const Manifest& manifest, const SeedResult& seed) {
     std::string path = seed.scenario;
     for (const CampaignScenario& one : manifest.scenarios) {
         if (one.hash == seed.scenario_hash && one.name == seed.scenario) {
             path = one.path;
         }
     }
+    return fmt::format("{} replay {} --seed {:#x}", program_call(),
+                       shell_quoted(varied_path(path, seed.variation)), seed.seed);
+}
+
+std::string repro_command(const Manifest& manifest, const SeedResult& seed) {
     // Make the command switch to the campaign's commit, since the user may have another one checked
     // out. Skip that if the campaign had local changes: then no commit reproduces the run.
     std::string const sources =
         manifest.commit.empty() || manifest.dirty || program_call() != call_in_checkout
             ? ""
             : "git switch --detach " + manifest.commit + " && ";
-    return fmt::format("{}{} replay {} --seed {:#x}", sources, program_call(),
-                       shell_quoted(varied_path(path, seed.variation)), seed.seed);
+    return sources + replay_command(manifest, seed);
 }
 
 std::string bundles_root(const SeedResult& seed) {

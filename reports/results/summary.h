@@ -1,28 +1,16 @@
 // Summary: what a campaign found, computed from the merged results alone.
 #pragma once
 
-#include "reports/results/known.h"
+#include "reports/results/discovery.h"
 #include "reports/results/merge.h"
 #include "reports/results/results.h"
+#include "reports/results/triage.h"
 
 #include <cstdint>
 #include <string>
 #include <vector>
 
 namespace brokersim::reports {
-
-struct SummaryFinding {
-    enum class State : std::uint8_t { fresh, known, expired };
-    SignatureRow row;
-    State state = State::fresh;
-    std::string group;         // group_of() its signature
-    std::string bug;           // its bug according to bugs_of(); for a known finding, its group
-    bool is_repeated = false;  // an earlier finding belongs to the same bug, and neither is known
-    std::string note;          // issue and note of the known finding
-    std::string shrunk;        // path of its shrunk scenario, relative to the campaign's folder
-    std::string failure;       // the content of failure.txt in its bundle; empty: there is none
-};
-std::string_view name_of(SummaryFinding::State state);
 
 /// A scenario that must not pass: it plants a bug that must be found, must violate a property, or
 /// must be void. If a canary passes, a green campaign proves nothing.
@@ -79,9 +67,15 @@ struct Summary {
     std::int64_t acked = 0;
     std::uint64_t asked = 0;       // messages that the scenarios ask for
     std::uint64_t never_sent = 0;  // requested messages that the runs had no time to send
-    /// Findings of scenarios without a planted bug: new ones first, grouped by bug.
-    std::vector<SummaryFinding> findings;
-    std::vector<SignatureRow> planted;  // from scenarios with a planted bug
+    std::int64_t cpu_ns = 0;       // of all runs, those of canaries included
+    std::string today;
+    std::vector<SummaryBug> bugs;  // of scenarios without a planted bug; see Triage::bugs
+    std::optional<Comparison> comparison;
+    ProbesByScenario probe_shares;  // of the scenarios that get more seeds in a longer campaign
+    Discovery probe_discovery;
+    Discovery bug_discovery;
+    std::map<std::string, std::string> probe_places;  // "FILE:LINE" by probe; set by the caller
+    std::vector<SignatureRow> planted;                // from scenarios with a planted bug
     std::vector<Canary> canaries;
     std::vector<std::string> looks_fixed;  // known findings that their scenario no longer shows
     /// Whether an entry of looks_fixed names no scenario, so that the seeds of all scenarios
@@ -114,9 +108,10 @@ struct Summary {
 
     /// Whether too many of the planned seeds were void or inconclusive.
     [[nodiscard]] bool has_too_many_unproven() const;
-    [[nodiscard]] std::uint64_t red() const;  // the number of signatures that are new or expired
-    /// The number of probable bugs behind the signatures that red() counts.
-    [[nodiscard]] std::uint64_t bugs() const;
+    [[nodiscard]] std::uint64_t red_bugs() const;  // the number of bugs that are not tolerated
+    /// Whether it has such a bug, or a Problem.
+    [[nodiscard]] bool is_red() const;
+    [[nodiscard]] CampaignStamp stamp() const { return {manifest.commit, manifest.began}; }
     [[nodiscard]] bool canaries_found() const;
     [[nodiscard]] bool has_planted_bugs() const;
     [[nodiscard]] bool has_seeds_of(const CampaignScenario& scenario) const;
@@ -146,14 +141,10 @@ struct Problem {
 };
 std::vector<Problem> problems_of(const Summary& summary);
 
-/// today: "2026-03-31". holes: the missing chunks, which the caller derives from the seed plan.
-Summary summarise(const Merge& merge, const Manifest& manifest,
-                  const std::vector<KnownFinding>& known, std::string_view today,
+/// holes: the missing chunks, which the caller derives from the seed plan.
+Summary summarise(const Merge& merge, const Manifest& manifest, const Background& background,
                   std::vector<Hole> holes);
 
-/// For a summary on a CI page: Markdown, at most 900 KB. If it is longer, whole sections are left
-/// out and counted. Markup in names is escaped.
-std::string summary_markdown(const Summary& summary);
 /// One JSON object with everything.
 std::string summary_json(const Summary& summary);
 /// JUnit: a suite per scenario, with a case for all seeds that passed. Each bug is one failed case,
@@ -162,17 +153,17 @@ std::string summary_json(const Summary& summary);
 /// A last suite has a case for each problem, so the file has a
 /// failure if and only if the campaign is not green.
 std::string junit_xml(const Summary& summary, const Merge& merge);
-/// GitHub Actions annotations: at most ten errors, then one line that counts the rest.
+/// GitHub Actions annotations: an error per bug or problem, at most ten, and a count of the rest.
 std::string annotations(const Summary& summary);
-/// Caveats that weaken the verdict without making it red, one per line.
-std::string caveats_text(const Summary& summary);
-/// The closing console output: the verdict, and a block per new signature with commands to copy.
+/// The closing console output: a block per bug with commands to copy, and the verdict.
 std::string closing_text(const Summary& summary, std::string_view folder);
 
 /// Formats a pin's result: "pinned failure PATH: IT IS BACK".
 std::string pin_text(const PinResult& pin);
 /// Formats a hole: "chunks 3..9 of shard 2/4".
 std::string hole_text(const Manifest& manifest, const Hole& hole);
+/// The command that replays a seed with the sources at hand.
+std::string replay_command(const Manifest& manifest, const SeedResult& seed);
 /// The command that reproduces a seed in any clone, at the commit that found it.
 std::string repro_command(const Manifest& manifest, const SeedResult& seed);
 /// The folder below which this seed's bundle is filed, relative to the campaign's folder.

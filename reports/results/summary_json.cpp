@@ -5,6 +5,7 @@
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
+#include <cmath>
 
 namespace brokersim::reports {
 namespace {
@@ -42,7 +43,11 @@ Json finding_json(const Summary& summary, const SummaryFinding& finding) {
 /// One entry per signature, since scripts and known findings look findings up by it.
 Json findings_json(const Summary& summary) {
     std::vector<SummaryFinding> whole;
-    for (const SummaryFinding& finding : summary.findings) {
+    std::vector<SummaryFinding> all;
+    for (const SummaryBug& bug : summary.bugs) {
+        all.insert(all.end(), bug.findings.begin(), bug.findings.end());
+    }
+    for (const SummaryFinding& finding : all) {
         auto const same = std::find_if(whole.begin(), whole.end(), [&](const SummaryFinding& one) {
             return one.row.signature == finding.row.signature;
         });
@@ -65,22 +70,80 @@ Json findings_json(const Summary& summary) {
     return findings;
 }
 
-/// One entry per bug that is not known, with its findings by signature and first symptom.
-Json bugs_json(const Summary& summary) {
+Json stamp_json(const CampaignStamp& stamp) {
+    return {{"commit", stamp.commit}, {"began", stamp.began}};
+}
+
+Json record_json(const BugRecord& record) {
+    Json json = {{"bug", record.marks.name},
+                 {"symptoms", record.marks.symptoms},
+                 {"title", record.title},
+                 {"first_seen", stamp_json(record.first_seen)},
+                 {"scenarios", Json::object()}};
+    if (record.not_seen_in) {
+        json["not_seen_in"] = stamp_json(*record.not_seen_in);
+    }
+    for (const auto& [scenario, rate] : record.rates) {
+        json["scenarios"][scenario] = {{"seeds", rate.runs}, {"failed", rate.failed}};
+    }
+    return json;
+}
+
+/// Each bug with its findings by signature and first symptom.
+Json bugs_json(const Summary& summary, bool are_tolerated) {
     Json bugs = Json::array();
-    for (const SummaryFinding& finding : summary.findings) {
-        if (finding.state == SummaryFinding::State::known) {
+    for (const SummaryBug& bug : summary.bugs) {
+        if (bug.is_tolerated() != are_tolerated) {
             continue;
         }
-        if (!finding.is_repeated) {
-            bugs.push_back({{"bug", finding.bug}, {"seeds", 0}, {"findings", Json::array()}});
+        Json json = record_json(bug.record);
+        json["seeds"] = bug.runs;
+        json["harmful_seeds"] = bug.harmful_runs;
+        json["age"] = name_of(bug.age);
+        json["known_entry"] =
+            Json::parse(known_entry(bug.record.marks, bug.usual_scenario(), summary.today));
+        for (const SummaryFinding& finding : bug.findings) {
+            json["findings"].push_back(finding_json(summary, finding));
+            json["findings"].back()["symptom"] = finding.row.symptom;
         }
-        Json one = finding_json(summary, finding);
-        one["symptom"] = finding.row.symptom;
-        bugs.back()["seeds"] = bugs.back()["seeds"].get<std::uint64_t>() + finding.row.seeds;
-        bugs.back()["findings"].push_back(std::move(one));
+        bugs.push_back(std::move(json));
     }
     return bugs;
+}
+
+Json absent_json(const Summary& summary) {
+    Json bugs = Json::array();
+    for (const BugRecord& absent :
+         summary.comparison ? summary.comparison->absent : std::vector<BugRecord>{}) {
+        Json json = record_json(absent);
+        for (const auto& [scenario, rate] : absent.rates) {
+            json["scenarios"][scenario]["seeds_since"] = rate.other_runs;
+        }
+        json["probably_fixed"] = chance_of_coincidence(absent.rates) < coincidence_max;
+        bugs.push_back(std::move(json));
+    }
+    return bugs;
+}
+
+Json previous_json(const Comparison& comparison) {
+    Json json = stamp_json(comparison.previous);
+    json["commits"] = comparison.commits;
+    json["less_reached"] = Json::array();
+    for (const LessReached& less : comparison.less_reached) {
+        json["less_reached"].push_back({{"probe", less.probe},
+                                        {"seeds", less.runs},
+                                        {"expected", std::llround(less.expected)}});
+    }
+    json["no_longer_entered"] = comparison.no_longer_entered;
+    return json;
+}
+
+Json probe_seeds_json(const ProbesByScenario& probes) {
+    Json json = Json::object();
+    for (const auto& [scenario, shares] : probes) {
+        json[scenario] = {{"seeds", shares.runs}, {"reached", shares.reached}};
+    }
+    return json;
 }
 
 Json functions_json(const std::vector<UntestedFunction>& functions) {
@@ -159,6 +222,7 @@ std::string summary_json(const Summary& summary) {
                    {"campaign_seed", fmt::format("{:#x}", summary.manifest.campaign_seed)},
                    {"source", summary.manifest.source},
                    {"commit", summary.manifest.commit},
+                   {"began", summary.manifest.began},
                    {"dirty", summary.manifest.dirty},
                    {"note", summary.manifest.note},
                    {"not_built", summary.manifest.not_built},
@@ -173,11 +237,14 @@ std::string summary_json(const Summary& summary) {
                    {"events", summary.events},
                    {"virtual_ns", summary.virtual_ns},
                    {"wall_ns", summary.wall_ns},
+                   {"cpu_ns", summary.cpu_ns},
                    {"acked", summary.acked},
                    {"asked", summary.asked},
                    {"never_sent", summary.never_sent},
                    {"findings", findings_json(summary)},
-                   {"bugs", bugs_json(summary)},
+                   {"bugs", bugs_json(summary, false)},
+                   {"known_bugs", bugs_json(summary, true)},
+                   {"absent_bugs", absent_json(summary)},
                    {"problems", problems},
                    {"planted", planted},
                    {"canaries", canaries},
@@ -200,6 +267,10 @@ std::string summary_json(const Summary& summary) {
     if (summary.untested.lines > 0) {
         object["search"] = search_json(summary);
     }
+    if (summary.comparison) {
+        object["previous"] = previous_json(*summary.comparison);
+    }
+    object["probe_seeds"] = probe_seeds_json(summary.probe_shares);
     return object.dump(1, ' ', false, Json::error_handler_t::replace) + "\n";
 }
 

@@ -1,5 +1,6 @@
 brokersim_library(brokersim_campaign brokersim::campaign NOT_IN_RUNS SIM_HEADERS
-    SOURCES campaign_command.cpp campaign_folder.cpp campaign_pins.cpp campaign_plan.cpp
+    SOURCES background.cpp campaign_command.cpp campaign_folder.cpp campaign_pins.cpp
+            campaign_plan.cpp
             chunk_order.cpp corpus_folder.cpp driver.cpp earlier_attempts.cpp guided_search.cpp
             kept_scenarios.cpp known_file.cpp last_merge.cpp list_command.cpp merge_command.cpp
             prepare.cpp prepare_search.cpp progress.cpp publish.cpp reach_tracker.cpp

@@ -2,6 +2,7 @@
 #include "sim/campaign/campaign_command.h"
 
 #include "files/output.h"
+#include "sim/campaign/background.h"
 #include "sim/campaign/campaign_folder.h"
 #include "sim/campaign/campaign_pins.h"
 #include "sim/campaign/corpus_folder.h"
@@ -104,7 +105,6 @@ DriverOptions driver_options(const CampaignCommand& command, const PreparedCampa
     options.seed_timeout_ns = campaign.manifest.timeout_ns.value_or(options.seed_timeout_ns);
     options.memory_mib = campaign.manifest.memory_mib.value_or(options.memory_mib);
     options.failures_max = command.failures_max;
-    options.known = tolerated_signatures(campaign.known);
     continue_after(campaign.before, campaign.manifest, campaign.spent_ns, options);
     options.stop = [&stop] { return stop.asked(); };
     return options;
@@ -112,7 +112,6 @@ DriverOptions driver_options(const CampaignCommand& command, const PreparedCampa
 
 PublishOptions publish_options(const CampaignCommand& command, const PreparedCampaign& campaign) {
     PublishOptions options;
-    options.known = campaign.known;
     options.known_path = campaign.manifest.known;
     options.kept_in = campaign.folder;
     options.whole = campaign.manifest.shards == 1;
@@ -175,6 +174,7 @@ ExitCode campaign_command(const CampaignCommand& command) {
     }
     const std::string& folder = prepared.folder;
     const reports::Manifest& manifest = prepared.manifest;
+    reports::Background const background = background_of(manifest, prepared.known);
     if (command.dry_run) {
         show_plan(prepared);
         say(workers_text(choose_workers(command, manifest)) + "\n");
@@ -208,6 +208,7 @@ ExitCode campaign_command(const CampaignCommand& command) {
         return ExitCode::environment;
     }
     DriverOptions driving = driver_options(command, prepared, stop);
+    driving.background = background;
     say(fmt::format("campaign {}  seed {:#x}  {} scenarios{}  {}\n", folder, manifest.campaign_seed,
                     manifest.scenarios.size(), part_text(manifest), workers_text(driving.jobs)));
     // A pinned failure that is back is reported at once.
@@ -246,11 +247,14 @@ ExitCode campaign_command(const CampaignCommand& command) {
         return ExitCode::environment;
     }
     PublishOptions options = publish_options(command, prepared);
+    options.background = background;
     if (end == DriverEnd::stopped) {
         constexpr std::int64_t a_moment = second_ns / 2;
         options.bundles_ns = a_moment;
     } else {
-        options.shrink_ns = shrinking_time(driver.state().elapsed_ns);
+        options.bundles_ns = command.findings_budget_ns.value_or(options.bundles_ns);
+        options.shrink_ns =
+            command.findings_budget_ns.value_or(shrinking_time(driver.state().elapsed_ns));
         options.stop = &stop;
     }
     ExitCode code = publish(folder, merge, manifest, options);

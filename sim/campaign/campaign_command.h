@@ -34,6 +34,9 @@ struct CampaignCommand {
     std::string search;               // "random" or "guided"; empty: see prepare_search()
     std::vector<std::string> corpus;  // files, or folders of earlier campaigns
     std::string since;                // a commit
+    std::string previous;             // a campaign's folder or summary.json
+    bool only_new = false;
+    std::optional<std::int64_t> findings_budget_ns;  // for bundles, and as much for shrinking
 };
 ExitCode campaign_command(const CampaignCommand& command);
 

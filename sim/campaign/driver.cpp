@@ -285,7 +285,7 @@ void Driver::record(const reports::ChunkResult& chunk,
             state_.last_new_ns = options_.before.elapsed_ns + wall_clock_ns() - began_ns_;
         }
         bool const is_new = reports::is_finding(seed) && seed.mutant.empty() &&
-                            !options_.known.contains(seed.signature);
+                            !options_.background.tolerates(seed);
         new_failures_ += is_new ? 1U : 0U;
     }
     write(reports::to_json(chunk));

@@ -10,6 +10,7 @@
 #pragma once
 
 #include "reports/results/results.h"
+#include "reports/results/triage.h"
 #include "sim/campaign/chunk_order.h"
 #include "sim/campaign/guided_search.h"
 #include "sim/campaign/result_file.h"
@@ -57,7 +58,7 @@ struct DriverOptions {
     std::int64_t seed_timeout_ns = 60'000'000'000;
     std::uint64_t memory_mib = default_worker_mib;
     std::uint64_t failures_max = 0;  // stop after this many unexpected failures; 0: never
-    std::set<std::string> known;     // signatures that do not count towards failures_max
+    reports::Background background;  // failures that it tolerates do not count for failures_max
     DriverState before;              // the counters of earlier attempts
     std::set<std::uint64_t> done;    // chunks that earlier attempts finished
     /// The chunks whose determinism earlier attempts have checked by a second run.

@@ -19,9 +19,10 @@
 namespace brokersim {
 namespace {
 
+constexpr const char* copy_entry = "copy the entry from the campaign's report";
 constexpr const char* usual_path = "scenarios/known-findings.json";
-constexpr std::array<std::string_view, 5> keys = {"signature", "scenario", "issue", "until",
-                                                  "note"};
+constexpr std::array<std::string_view, 7> keys = {"bug",   "symptoms", "signature", "scenario",
+                                                  "issue", "until",    "note"};
 
 std::string date_text(std::chrono::year_month_day date) {
     return fmt::format("{:04}-{:02}-{:02}", static_cast<int>(date.year()),
@@ -111,7 +112,12 @@ private:
             return known;
         }
         for (const JsonMember& member : entry.members) {
+            if (member.key == "symptoms") {
+                known.bug.symptoms = read_symptoms(member.value);
+                continue;
+            }
             std::string* const field = member.key == "signature"  ? &known.signature
+                                       : member.key == "bug"      ? &known.bug.name
                                        : member.key == "scenario" ? &known.scenario
                                        : member.key == "issue"    ? &known.issue
                                        : member.key == "until"    ? &known.until
@@ -132,9 +138,37 @@ private:
                 *field = member.value.text;
             }
         }
-        check_signature(entry, known.signature);
+        if (entry.find("bug") != nullptr || entry.find("symptoms") != nullptr) {
+            check_bug(entry, known.bug);
+        } else {
+            check_signature(entry, known.signature);
+        }
         check_date(entry, known.until);
         return known;
+    }
+
+    std::vector<std::string> read_symptoms(const JsonValue& list) {
+        std::vector<std::string> symptoms;
+        for (const JsonValue& item : list.items) {
+            symptoms.push_back(item.is(JsonValue::Kind::string) ? item.text : "");
+        }
+        if (!list.is(JsonValue::Kind::list) || std::ranges::count(symptoms, "") > 0) {
+            refuse(list.span, "\"symptoms\" is not a list of names", copy_entry);
+        }
+        return symptoms;
+    }
+
+    void check_bug(const JsonValue& entry, reports::BugMarks& bug) {
+        if (const JsonMember* const signature = entry.find("signature")) {
+            refuse(signature->key_span, "an entry names a bug or a signature, not both");
+        } else if (bug.name.empty()) {
+            refuse(entry.span, "it needs the name of a \"bug\"", copy_entry);
+        } else if (std::ranges::count(bug.name, '/') > 1) {
+            refuse(entry.find("bug")->value.span, "this is a signature",
+                   R"(write "signature" instead of "bug")");
+        } else if (entry.find("symptoms") == nullptr) {
+            bug.symptoms = {bug.name};
+        }
     }
 
     void refuse_key(const JsonMember& member) {
@@ -143,16 +177,16 @@ private:
             words.push_back({key});
         }
         std::optional<std::string> const near = nearest(member.key, words);
-        refuse(member.key_span, fmt::format("\"{}\" is unknown", member.key),
-               near ? fmt::format("write \"{}\"", *near)
-                    : "an entry has signature, scenario, issue, until and note");
+        refuse(
+            member.key_span, fmt::format("\"{}\" is unknown", member.key),
+            near ? fmt::format("write \"{}\"", *near)
+                 : "an entry has bug and symptoms or a signature, scenario, issue, until and note");
     }
 
     void check_signature(const JsonValue& entry, const std::string& signature) {
         const JsonMember* const member = entry.find("signature");
         if (member == nullptr) {
-            refuse(entry.span, "it needs a \"signature\"",
-                   "copy the one that the campaign's report names");
+            refuse(entry.span, "it needs a \"signature\" or a \"bug\"", copy_entry);
             return;
         }
         auto const mistake = member->value.is(JsonValue::Kind::string)

@@ -1,4 +1,4 @@
-// The file of known findings: the signatures that a campaign tolerates, each until a date.
+// The file of known findings: the bugs and signatures that a campaign tolerates, each until a date.
 #pragma once
 
 #include "reports/results/known.h"

@@ -20,9 +20,13 @@ std::string last_merge_json(const std::string& folder, const MergeInputs& inputs
     for (const std::string& part : inputs.folders) {
         folders.push_back(fs::proximate(part, folder, ignored).string());
     }
-    Json const all = {
+    Json all = {
         {"folders", folders},
         {"known", inputs.known.empty() ? "" : fs::absolute(inputs.known, ignored).string()}};
+    if (!inputs.previous.empty()) {
+        all["previous"] = fs::absolute(inputs.previous, ignored).string();
+        all["only_new"] = inputs.only_new;
+    }
     return all.dump(1, ' ', false, Json::error_handler_t::replace) + "\n";
 }
 
@@ -44,6 +48,8 @@ tl::expected<MergeInputs, std::string> inputs_of_reports(const std::string& fold
     try {
         auto const all = parse_json(read->text).value_or(nullptr);
         all.at("known").get_to(inputs.known);
+        inputs.previous = all.value("previous", "");
+        inputs.only_new = all.value("only_new", false);
         all.at("folders").get_to(inputs.folders);
     } catch (const nlohmann::ordered_json::exception&) {
         inputs.folders.clear();

@@ -14,7 +14,9 @@ inline constexpr const char* last_merge_file = "last-merge.json";
 
 struct MergeInputs {
     std::vector<std::string> folders;
-    std::string known;  // the file of known findings; empty: the campaign's
+    std::string known;          // the file of known findings; empty: the campaign's
+    std::string previous = {};  // the campaign to compare with; empty: that of the manifest
+    bool only_new = false;
 };
 
 /// The text of last-merge.json for `folder`. Its paths are relative, so that the folders can move

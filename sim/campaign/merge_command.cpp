@@ -1,6 +1,7 @@
 // Checks that the folders belong to one campaign, and publishes their results together.
 #include "sim/campaign/merge_command.h"
 
+#include "sim/campaign/background.h"
 #include "sim/campaign/campaign_folder.h"
 #include "sim/campaign/known_file.h"
 #include "sim/harness/scenario_files.h"
@@ -175,7 +176,11 @@ tl::expected<MergedParts, ExitCode> read_parts(const MergeInputs& inputs) {
     if (!known) {
         return tl::unexpected(known.error());
     }
-    parts.options.known = std::move(*known);
+    if (!inputs.previous.empty()) {
+        parts.manifest.previous = inputs.previous;
+        parts.manifest.only_new = inputs.only_new;
+    }
+    parts.options.background = background_of(parts.manifest, std::move(*known));
     parts.options.kept_in = inputs.folders.front();
     parts.options.merged = inputs;
     return parts;

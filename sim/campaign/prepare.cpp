@@ -53,6 +53,10 @@ void take_options(const CampaignCommand& command, reports::Manifest& manifest) {
     if (!command.known.empty()) {
         manifest.known = files::absolute(command.known, error).lexically_normal().string();
     }
+    if (!command.previous.empty()) {
+        manifest.previous = files::absolute(command.previous, error).lexically_normal().string();
+        manifest.only_new = command.only_new;
+    }
     manifest.timeout_ns = command.timeout_ns ? command.timeout_ns : manifest.timeout_ns;
     manifest.memory_mib = command.memory_mib ? command.memory_mib : manifest.memory_mib;
 }
@@ -184,6 +188,8 @@ ExitCode join(const CampaignCommand& command, PreparedCampaign& campaign) {
     }
     theirs->shard = campaign.manifest.shard;
     theirs->known = campaign.manifest.known;
+    theirs->previous = campaign.manifest.previous;
+    theirs->only_new = campaign.manifest.only_new;
     theirs->timeout_ns = campaign.manifest.timeout_ns;
     theirs->memory_mib = campaign.manifest.memory_mib;
     theirs->is_guided = campaign.manifest.is_guided;
@@ -236,6 +242,7 @@ ExitCode prepare_new(const CampaignCommand& command, PreparedCampaign& campaign)
     campaign.manifest.shard = command.shard.index;
     campaign.manifest.shards = command.shard.count;
     campaign.manifest.note = command.shard.note;
+    campaign.manifest.began = fmt::format("{:%Y-%m-%dT%H:%M:%SZ}", fmt::gmtime(std::time(nullptr)));
     take_options(command, campaign.manifest);
     campaign.manifest.budget_ns = command.budget_ns.value_or(0);
     campaign.budget_ns = campaign.manifest.budget_ns;
@@ -287,7 +294,8 @@ ExitCode begin_folder(const CampaignCommand& command, PreparedCampaign& campaign
 }
 
 void keep_options(const CampaignCommand& command, const std::string& folder) {
-    if (command.known.empty() && !command.timeout_ns && !command.memory_mib) {
+    if (command.known.empty() && command.previous.empty() && !command.timeout_ns &&
+        !command.memory_mib) {
         return;
     }
     if (auto manifest = read_manifest(folder)) {

@@ -10,10 +10,12 @@
 #include "files/varied_path.h"
 #include "files/write_file.h"
 #include "reports/diagnosis/diagnosis.h"
+#include "reports/pages/bug_card.h"
 #include "reports/pages/campaign_page.h"
 #include "reports/results/store.h"
 #include "scenarios/src/format/writer.h"
 #include "scenarios/src/load/parser.h"
+#include "sim/campaign/background.h"
 #include "sim/campaign/campaign_folder.h"
 #include "sim/campaign/campaign_pins.h"
 #include "sim/campaign/corpus_folder.h"
@@ -29,13 +31,11 @@
 #include "sim/process/run_program.h"
 #include "sim/process/wall_clock.h"
 
-#include <fmt/chrono.h>
 #include <fmt/core.h>
 
 #include <algorithm>
 #include <chrono>
 #include <cstdio>
-#include <ctime>
 #include <filesystem>
 #include <set>
 
@@ -46,10 +46,6 @@ namespace files = std::filesystem;
 
 constexpr std::size_t bundled_signatures_max = 250;
 constexpr std::uintmax_t findings_bytes_max = std::uintmax_t{1} << 30U;
-
-std::string today() {
-    return fmt::format("{:%Y-%m-%d}", fmt::gmtime(std::time(nullptr)));
-}
 
 /// A run that kills its process cannot be observed. Its bundle only has what is needed to repeat
 /// it.
@@ -91,12 +87,26 @@ void write_bare_bundle(const std::string& folder, const reports::Manifest& manif
     }
 }
 
+/// The example of every bug first, then the bugs' other findings.
+std::vector<const reports::SummaryFinding*> findings_by_rank(const reports::Summary& summary) {
+    std::vector<const reports::SummaryFinding*> findings;
+    for (const reports::SummaryBug& bug : summary.bugs) {
+        findings.push_back(&bug.findings.front());
+    }
+    for (const reports::SummaryBug& bug : summary.bugs) {
+        for (const reports::SummaryFinding& finding : std::span{bug.findings}.subspan(1)) {
+            findings.push_back(&finding);
+        }
+    }
+    return findings;
+}
+
 /// Points the printed replay commands at the campaign's copy of a scenario if the original has been
 /// edited or removed, or cannot be found from the working directory.
 void name_kept_copies(const std::string& folder, reports::Summary& summary) {
     std::set<std::string> failed;
-    for (const reports::SummaryFinding& finding : summary.findings) {
-        for (const reports::SeedResult& seed : finding.row.shortest) {
+    for (const reports::SummaryFinding* const finding : findings_by_rank(summary)) {
+        for (const reports::SeedResult& seed : finding->row.shortest) {
             failed.insert(seed.scenario_hash);
         }
     }
@@ -239,17 +249,17 @@ std::size_t write_bundles(const std::string& folder, const PublishOptions& optio
     return missing;
 }
 
-/// For each new signature, shrinks the shortest failing run while time remains. Keeps the shrunk
-/// scenarios of earlier attempts.
-void shrink_findings(const std::string& folder, reports::Summary& summary,
+/// For each new bug, and then for its other signatures, shrinks the shortest failing run while time
+/// remains. Keeps the shrunk scenarios of earlier attempts.
+void shrink_findings(const std::string& folder, const reports::Summary& summary,
                      const PublishOptions& options) {
     std::int64_t const began = wall_clock_ns();
-    for (reports::SummaryFinding& finding : summary.findings) {
-        const reports::SeedResult& seed = finding.row.shortest.front();
+    for (const reports::SummaryFinding* const finding : findings_by_rank(summary)) {
+        const reports::SeedResult& seed = finding->row.shortest.front();
         std::string const bundle = reports::bundle_path(seed);
         files::path const shrunk = files::path{folder} / bundle / "shrunk.json";
         std::int64_t const left_s = (options.shrink_ns - (wall_clock_ns() - began)) / second_ns;
-        bool const is_new = finding.state != reports::SummaryFinding::State::known;
+        bool const is_new = finding->state != reports::SummaryFinding::State::known;
         bool const own = is_own(seed, summary.manifest, options.whole);
         for (const std::string& part : options.merged.folders) {
             auto const bytes = read_bytes((files::path{part} / bundle / "shrunk.json").string());
@@ -268,17 +278,25 @@ void shrink_findings(const std::string& folder, reports::Summary& summary,
                 files::remove(shrunk);
             }
         }
-        finding.shrunk = files::exists(shrunk) ? bundle + "/shrunk.json" : "";
     }
 }
 
-void read_failures(const files::path& folder, reports::Summary& summary) {
-    for (reports::SummaryFinding& finding : summary.findings) {
-        files::path const bundle = folder / reports::bundle_path(finding.row.shortest.front());
-        if (auto const read = read_text((bundle / "failure.txt").string())) {
-            finding.failure = read->text;
+/// Replaces the tickets of an earlier report. Returns what is wrong; empty: nothing.
+std::string write_tickets(const files::path& folder, const reports::Summary& summary) {
+    std::error_code error;
+    for (const files::directory_entry& old : files::directory_iterator{folder, error}) {
+        auto const text = read_text(old.path().string(), reports::ticket_mark.size());
+        if (text && text->text.starts_with(reports::ticket_mark)) {
+            files::remove(old.path(), error);
         }
     }
+    for (const auto& [file, markdown] : reports::tickets_of(summary)) {
+        files::create_directories(folder, error);
+        if (auto const written = write_file((folder / file).string(), markdown); !written) {
+            return fmt::format("tickets/{}: {}", file, written.error());
+        }
+    }
+    return "";
 }
 
 ExitCode code_of(const reports::Summary& summary) {
@@ -295,7 +313,7 @@ ExitCode code_of(const reports::Summary& summary) {
     if (!summary.troubles.empty() && !summary.holes.empty()) {
         code = worse(code, ExitCode::environment);
     }
-    if (summary.red() > 0 || summary.findings_lost > 0 || !summary.canaries_found()) {
+    if (summary.red_bugs() > 0 || summary.findings_lost > 0 || !summary.canaries_found()) {
         code = worse(code, ExitCode::finding);
     }
     if (!summary.differences.empty()) {
@@ -306,19 +324,24 @@ ExitCode code_of(const reports::Summary& summary) {
 
 }  // namespace
 
-std::set<std::string> tolerated_signatures(const std::vector<reports::KnownFinding>& known) {
-    std::set<std::string> signatures;
-    for (const reports::KnownFinding& one : known) {
-        if (!one.has_expired(today())) {
-            signatures.insert(one.signature);
+void read_bundles(const std::string& folder, reports::Summary& summary) {
+    for (reports::SummaryBug& bug : summary.bugs) {
+        for (reports::SummaryFinding& finding : bug.findings) {
+            std::string const bundle = reports::bundle_path(finding.row.shortest.front());
+            if (auto const read = read_text(fmt::format("{}/{}/failure.txt", folder, bundle))) {
+                finding.failure = read->text;
+            }
+            if (auto const read = read_text(fmt::format("{}/{}/shrunk.json", folder, bundle))) {
+                finding.shrunk = bundle + "/shrunk.json";
+                bug.smallest = bug.smallest.empty() ? read->text : bug.smallest;
+            }
         }
     }
-    return signatures;
 }
 
 reports::Summary summary_of(const reports::Merge& merge, const reports::Manifest& manifest,
                             const PublishOptions& options) {
-    reports::Summary summary = reports::summarise(merge, manifest, options.known, today(),
+    reports::Summary summary = reports::summarise(merge, manifest, options.background,
                                                   holes_of(merge, manifest, options.whole));
     for (const std::string& path : unended_shards(merge, manifest, options.whole)) {
         summary.refused.push_back(path +
@@ -345,6 +368,7 @@ reports::Summary summary_of(const reports::Merge& merge, const reports::Manifest
         summary.scenario_files[one.hash] = split_child(one.path).path;
     }
     name_kept_copies(options.kept_in, summary);
+    add_facts_of_checkout(summary);
     summary.not_simulated = what_is_missing(
         [&](FaultKind kind) { return summary.faults.contains(std::string{name_of(kind)}); });
     return summary;
@@ -386,8 +410,8 @@ ExitCode publish(const std::string& folder, const reports::Merge& merge,
     std::size_t missing = 0;
     if (options.bundles) {
         std::vector<const reports::SignatureRow*> rows;
-        for (const reports::SummaryFinding& finding : summary.findings) {
-            rows.push_back(&finding.row);
+        for (const reports::SummaryFinding* const finding : findings_by_rank(summary)) {
+            rows.push_back(&finding->row);
         }
         for (const reports::SignatureRow& row : summary.planted) {
             rows.push_back(&row);
@@ -396,7 +420,7 @@ ExitCode publish(const std::string& folder, const reports::Merge& merge,
         shrink_findings(folder, summary, options);
     }
     files::path const base{folder};
-    read_failures(base, summary);
+    read_bundles(folder, summary);
     std::vector<Page> pages = {{"merged.jsonl", merge.lines()},
                                {"summary.md", reports::summary_markdown(summary)},
                                {"summary.json", reports::summary_json(summary)},
@@ -413,7 +437,8 @@ ExitCode publish(const std::string& folder, const reports::Merge& merge,
     // report.html is written last, so that a kill cannot leave a merged report.html without
     // last-merge.json, from which `report` learns the inputs.
     pages.emplace_back("report.html", reports::campaign_page(summary));
-    std::string const wrong = write_reports(base, pages, merge);
+    std::string wrong = write_reports(base, pages, merge);
+    wrong = wrong.empty() ? write_tickets(base / "tickets", summary) : wrong;
     if (!is_merge && wrong.empty()) {
         std::error_code ignored;
         files::remove(base / last_merge_file, ignored);

@@ -10,14 +10,13 @@
 
 #include <cstdint>
 #include <limits>
-#include <set>
 #include <string>
 #include <vector>
 
 namespace brokersim {
 
 struct PublishOptions {
-    std::vector<reports::KnownFinding> known;
+    reports::Background background;
     std::string known_path;  // the file of known findings; empty: the default file
     MergeInputs merged;      // the inputs of `merge`, whose folders may hold bundles
     std::string kept_in;     // the campaign's folder, which has the scenarios as they were played
@@ -35,16 +34,17 @@ struct PublishOptions {
     [[nodiscard]] bool is_stopped() const { return stop != nullptr && stop->asked(); }
 };
 
+/// Adds the failure texts and shrunk scenarios that the bundles in `folder` have.
+void read_bundles(const std::string& folder, reports::Summary& summary);
+
 /// Sums up the results and marks the known findings.
 reports::Summary summary_of(const reports::Merge& merge, const reports::Manifest& manifest,
                             const PublishOptions& options);
 
-/// Writes merged.jsonl, merged.sqlite, summary.md, summary.json, junit.xml, report.html and the
-/// bundles into `folder`, prints the closing text, and returns the exit code for CI.
+/// Writes merged.jsonl, merged.sqlite, summary.md, summary.json, junit.xml, report.html, the
+/// tickets and the bundles into `folder`, prints the closing text, and returns the exit code for
+/// CI.
 ExitCode publish(const std::string& folder, const reports::Merge& merge,
                  const reports::Manifest& manifest, const PublishOptions& options);
-
-/// The signatures of the known findings that have not expired.
-std::set<std::string> tolerated_signatures(const std::vector<reports::KnownFinding>& known);
 
 }  // namespace brokersim

@@ -7,6 +7,7 @@
 #include "sim/harness/run_text.h"
 #include "sim/harness/scenario_files.h"
 #include "sim/harness/scenario_runs.h"
+#include "sim/harness/seed_outcome.h"
 #include "sim/harness/seed_plan.h"
 #include "sim/harness/subject.h"
 #include "sim/planted/mutant.h"
@@ -41,53 +42,8 @@ bool answer(const std::string& line) {
 }
 
 reports::SeedResult result_of(const Scenario& scenario, std::uint64_t k, const RunResult& run) {
-    reports::SeedResult seed;
-    seed.scenario = scenario.name;
-    seed.scenario_hash = fmt::format("{:016x}", scenario.hash);
-    seed.mutant = planted_mutant();
+    reports::SeedResult seed = seed_result_of(scenario, RunOptions{}, run);
     seed.k = k;
-    seed.seed = run.seed;
-    seed.verdict = name_of(run.verdict);
-    seed.expected = is_expected(scenario, RunOptions{}, run);
-    seed.violated = run.violated;
-    seed.symptoms = run.symptom_names();
-    seed.resembles = run.resemblances();
-    seed.signature = run.signature;
-    seed.summary = run.verdict == RunVerdict::fail     ? failure_sentence(run)
-                   : !run.void_reasons.empty()         ? run.void_reasons.front()
-                   : !run.inconclusive_reasons.empty() ? run.inconclusive_reasons.front()
-                                                       : "";
-    seed.trace_hash = run.trace_hash;
-    seed.events = run.events;
-    seed.virtual_ns = run.virtual_ns;
-    if (run.verdict == RunVerdict::fail) {
-        // A violation that only the final checks found is dated at the end of the run.
-        bool const at_once =
-            !run.violations.empty() && run.violations.front().id == run.violated.front();
-        seed.found_ns = at_once ? run.violations.front().time.nanoseconds() : run.virtual_ns;
-        // Runs that measure a mutant skip the diagnosis, so build their signature from the
-        // violation.
-        if (at_once && seed.signature.empty()) {
-            const Violation& first = run.violations.front();
-            seed.signature = reports::unseen_signature(seed.mutant, first.id, first.detail);
-        }
-    }
-    seed.wall_ns = run.wall_ns;
-    seed.acked = run.judgement.sums.acked;
-    seed.asked = run.asked;
-    seed.never_sent = run.never_sent;
-    seed.lost = run.judgement.sums.lost;
-    seed.duplicated = run.judgement.sums.extra_illegal;
-    for (const FaultCount& count : run.fault_counts) {
-        seed.faults[std::string{name_of(count.kind)}] = tally_of(count);
-    }
-    for (std::size_t i = 0; i < broker::probe_count; ++i) {
-        if (run.probe(static_cast<broker::Probe>(i)) > 0) {
-            seed.probes.push_back(static_cast<std::uint32_t>(i));
-        }
-    }
-    seed.checks = run.check_counts();
-    seed.sometimes = sometimes_reached(scenario, run);
     return seed;
 }
 

@@ -56,6 +56,13 @@ ExitCode code_map_command(const std::string& path) {
     return written ? ExitCode::ok : ExitCode::environment;
 }
 
+void add_comparison(CLI::App& app, std::string& previous, bool& only_new) {
+    CLI::Option* const option = app.add_option(
+        "--previous", previous, "compare with this campaign: its folder or its summary.json");
+    app.add_flag("--only-new", only_new, "tolerate the bugs that the previous campaign had, too")
+        ->needs(option);
+}
+
 }  // namespace
 
 std::int64_t budget_or_throw(const std::string& option, const std::string& text) {
@@ -116,6 +123,10 @@ struct CampaignWords {
         campaign_app.add_option("--memory", campaign.memory_mib,
                                 "MiB of address space per worker (default 2048; 0: no limit)");
         campaign_app.add_option("--known", campaign.known, "file of known findings (JSON)");
+        add_comparison(campaign_app, campaign.previous, campaign.only_new);
+        campaign_app.add_option("--findings-budget", findings_budget,
+                                "time limit for writing bundles, and for shrinking (default: none, "
+                                "and a tenth of the campaign)");
         campaign_app.add_option("--ci", campaign.ci, "github: annotations on stdout")
             ->check(CLI::IsMember({"github", "none"}));
         campaign_app.add_flag(
@@ -138,6 +149,7 @@ struct CampaignWords {
                         "folder for the reports (default: the first campaign folder)")
             ->check(is_folder_name());
         merge_app.add_option("--known", merge.inputs.known, "file of known findings (JSON)");
+        add_comparison(merge_app, merge.inputs.previous, merge.inputs.only_new);
         merge_app.add_option("--ci", merge.ci, "github: annotations on stdout")
             ->check(CLI::IsMember({"github", "none"}));
         status_app.add_option("folder", status_folder, "campaign folder")->required();
@@ -188,6 +200,7 @@ struct CampaignWords {
     ShardWords shard;
     bool fail_fast = false;
     std::string timeout;
+    std::string findings_budget;
     bool no_canaries = false;
     std::string progress = "auto";
     bool quiet = false;
@@ -242,6 +255,9 @@ ExitCode CampaignCli::run(const std::vector<std::string>& arguments) const {
     }
     if (!words_->timeout.empty()) {
         campaign.timeout_ns = budget_or_throw("--timeout", words_->timeout);
+    }
+    if (!words_->findings_budget.empty()) {
+        campaign.findings_budget_ns = budget_or_throw("--findings-budget", words_->findings_budget);
     }
     ShardWords& words = words_->shard;
     words.has_seed = campaign.seed.has_value();

@@ -55,6 +55,7 @@ ExitCode report_campaign(const ReportCommand& command) {
         return parts.error();
     }
     reports::Summary summary = summary_of(parts->results, parts->manifest, parts->options);
+    read_bundles(command.subject, summary);
     say(reports::closing_text(summary, command.subject));
     return worse(write_page(out, reports::campaign_page(summary, link_base(out, command.subject))),
                  parts->results.refused().empty() ? ExitCode::ok : ExitCode::incomplete);

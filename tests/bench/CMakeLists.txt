@@ -7,6 +7,16 @@ foreach(program brokersim_bench brokersim_bugs)
     target_precompile_headers(${program} REUSE_FROM brokersim_oracle)
 endforeach()
 
+if(BROKERSIM_PLANTS)
+    get_property(units GLOBAL PROPERTY BROKERSIM_PLANTED_UNITS)
+    list(TRANSFORM units REPLACE ".+" "$<TARGET_OBJECTS:\\0>")
+    add_executable(brokersim-regressed EXCLUDE_FROM_ALL regressed.cpp ${units})
+    target_link_libraries(brokersim-regressed PRIVATE brokersim_main)
+    target_link_options(brokersim-regressed PRIVATE -Wl,--strip-debug)
+    set_target_properties(brokersim-regressed PROPERTIES
+        RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/sim)
+endif()
+
 # Speed must not leak away unnoticed. Debug builds and other compilers need other counts.
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_FLAGS MATCHES "-O2")
     brokersim_add_test("bench: a standard run and check take no more instructions than accepted"

@@ -190,7 +190,7 @@ def test_part_without_a_chunk(tmp_path):
                       scenarios=[ALONE])
     assert result.returncode == 0 and not failed_cases(tmp_path / "idle"), "it is green"
     campaign(tmp_path / "idle", "--seeds", 1, "--seed", 1, "--shard", "1/2", scenarios=[ALONE])
-    assert "below 0.95" in (tmp_path / "idle/summary.md").read_text(), "one seed proves little"
+    assert "**Probably:**" in (tmp_path / "idle/summary.md").read_text(), "one seed proves little"
 
 
 def test_other_directory(tmp_path):

@@ -35,7 +35,11 @@ def test_known_findings(tmp_path):
         assert code == 2 and ":2:53: entry 1: " in told and meant in told, f"until {wrong!r}"
     for text, says in (('{}', "array"), ("[1]", ":1:2: entry 1"), ("[{}]", 'needs a "signature"'),
                        ('[{"signature": "%s"}]' % right, 'needs "until"'),
-                       ('[{"signature": "%s", "untill": "2027-03-31"}]' % right, '"until"')):
+                       ('[{"signature": "%s", "untill": "2027-03-31"}]' % right, '"until"'),
+                       ('[{"bug": "%s", "until": "2027-03-31"}]' % right, 'write "signature"'),
+                       ('[{"bug": "R7", "symptoms": "R7"}]', "not a list of names"),
+                       ('[{"symptoms": ["R7"], "until": "2027-03-31"}]', 'name of a "bug"'),
+                       ('[{"bug": "R7", "signature": "%s"}]' % right, "not both")):
         code, told = known_as(tmp_path, text)
         assert code == 2 and says in told, f"known findings {text}"
     for signature in ("clean:LOST_ACKED/never_written/power", "CRASH/SIGSEGV/none",

@@ -12,7 +12,7 @@ brokersim_test(test_reports
             group_explanation_test.cpp
             judge_datadriven_test.cpp judge_property_test.cpp judge_mistakes_test.cpp
             matching_test.cpp ordinary_messages_test.cpp
-            packed_findings_test.cpp bugs_test.cpp final_reads_test.cpp
+            packed_findings_test.cpp bugs_test.cpp triage_test.cpp final_reads_test.cpp
             ack_gap_test.cpp
             lists_test.cpp lists_property_test.cpp
             check_test.cpp campaign_results_test.cpp jepsen_test.cpp ladder_test.cpp page_test.cpp

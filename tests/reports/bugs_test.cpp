@@ -107,13 +107,11 @@ TEST_CASE("summary: two bugs with one signature are two cases, and one finding",
     Merge merge;
     merge.add_file("a", lines + to_json(chunk) + "\n");
 
-    Summary const summary = summarise(merge, manifest_of(), {}, "2026-01-01", {});
+    Summary const summary = summarise(merge, manifest_of(), {{}, "2026-01-01"}, {});
 
-    CHECK(summary.red() == 1);
-    CHECK(summary.bugs() == 2);
+    CHECK(summary.red_bugs() == 2);
     CHECK(junit_xml(summary, merge).find(R"(failures="2")") != std::string::npos);
-    CHECK(closing_text(summary, "x").find("1 signature that is not known, probably of 2 bugs") !=
-          std::string::npos);
+    CHECK_THAT(closing_text(summary, "x"), Catch::Contains("2 bugs in 3 runs"));
     CHECK(summary_markdown(summary).find("synced") != std::string::npos);
     std::string const json = summary_json(summary);
     std::string const findings = json.substr(0, json.find("\"bugs\""));
@@ -122,7 +120,7 @@ TEST_CASE("summary: two bugs with one signature are two cases, and one finding",
     CHECK(json.find(R"("symptom": "name_not_synced")") != std::string::npos);
 
     std::vector<KnownFinding> const known = {{"R25/never_written/none", "#1", "2099-01-01", ""}};
-    CHECK(summarise(merge, manifest_of(), known, "2026-01-01", {}).bugs() == 0);
+    CHECK(summarise(merge, manifest_of(), {known, "2026-01-01"}, {}).red_bugs() == 0);
 }
 
 TEST_CASE("summary: one bug in two scenarios is one finding, unless a part is known", "[summary]") {
@@ -144,18 +142,17 @@ TEST_CASE("summary: one bug in two scenarios is one finding, unless a part is kn
     manifest.scenarios[0].name = "one";
     manifest.scenarios[1].name = "two";
 
-    Summary const summary = summarise(merge, manifest, {}, "2026-01-01", {});
+    Summary const summary = summarise(merge, manifest, {{}, "2026-01-01"}, {});
     std::string const xml = junit_xml(summary, merge);
-    CHECK(summary.red() == 2);
-    CHECK(summary.bugs() == 1);
+    CHECK(summary.red_bugs() == 1);
     CHECK(xml.find("<failure") == xml.rfind("<failure"));
     CHECK(xml.find("1 more seed fails alike: 0x1c1 of two") != std::string::npos);
     CHECK(xml.find("listed in another suite: R25/a/x") != std::string::npos);
 
     Summary const known =
-        summarise(merge, manifest_of(), {{"R25/a/x", "#1", "2099-01-01", ""}}, "2026-01-01", {});
-    CHECK(known.findings.front().bug == "R7");
-    CHECK_FALSE(known.findings.front().is_repeated);
+        summarise(merge, manifest_of(), {{{"R25/a/x", "#1", "2099-01-01", ""}}, "2026-01-01"}, {});
+    CHECK(known.bugs.front().name() == "R7");
+    CHECK(known.red_bugs() == 1);
 }
 
 TEST_CASE("summary: signatures of one group stand together, and count as one bug", "[summary]") {
@@ -176,22 +173,15 @@ TEST_CASE("summary: signatures of one group stand together, and count as one bug
     std::vector<KnownFinding> const known = {
         KnownFinding{"R20/on_disk/none", "#1", "2099-01-01", ""}};
 
-    Summary const summary = summarise(merge, manifest_of(), known, "2026-01-01", {});
+    Summary const summary = summarise(merge, manifest_of(), {known, "2026-01-01"}, {});
 
-    REQUIRE(summary.findings.size() == 4);
-    CHECK(summary.red() == 3);
-    CHECK(summary.bugs() == 2);
-    CHECK(summary.findings.back().state == SummaryFinding::State::known);
-    auto const second = std::find_if(summary.findings.begin(), summary.findings.end(),
-                                     [](const SummaryFinding& one) { return one.is_repeated; });
-    REQUIRE(second != summary.findings.end());
-    CHECK(second->group == "R20");
-    CHECK(std::prev(second)->group == "R20");
-    std::string const text = closing_text(summary, "runs/x");
-    CHECK(text.find("3 signatures that are not known, probably of 2 bugs") != std::string::npos);
-    CHECK(text.find("probably the same bug: R20/") != std::string::npos);
-    CHECK(summary_markdown(summary).find("\n### R20/") != std::string::npos);
-    CHECK(campaign_page(summary).find("<h4><code>R20/") != std::string::npos);
+    REQUIRE(summary.bugs.size() == 3);
+    CHECK(summary.red_bugs() == 2);
+    CHECK(summary.bugs.front().name() == "R20");
+    CHECK(summary.bugs.front().findings.size() == 2);
+    CHECK(summary.bugs.back().is_tolerated());
+    CHECK_THAT(closing_text(summary, "runs/x"), Catch::Contains("2 bugs in 4 runs"));
+    CHECK_THAT(campaign_page(summary), Catch::Contains("The 2 ways in which it failed"));
 }
 
 TEST_CASE("junit: seeds that fail alike are one case", "[summary]") {
@@ -209,7 +199,8 @@ TEST_CASE("junit: seeds that fail alike are one case", "[summary]") {
     }
     Merge merge;
     merge.add_file("a", lines + to_json(chunk) + "\n");
-    std::string const xml = junit_xml(summarise(merge, manifest_of(), {}, "2026-01-01", {}), merge);
+    std::string const xml =
+        junit_xml(summarise(merge, manifest_of(), {{}, "2026-01-01"}, {}), merge);
     CHECK(xml.find(R"(failures="2")") != std::string::npos);
     CHECK(xml.find("2 more seeds fail alike: 0x100, 0x102") != std::string::npos);
     CHECK(xml.find(R"(name="seed 0x103")") != std::string::npos);

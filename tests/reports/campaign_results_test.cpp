@@ -1,5 +1,6 @@
 // Merging results: any order, any repetition, any cut; and how CI output treats hostile names.
 #include "files/escape.h"
+#include "reports/pages/campaign_page.h"
 #include "reports/results/merge.h"
 #include "reports/results/summary.h"
 #include "tests/reports/campaign_samples.h"
@@ -55,7 +56,7 @@ Summary campaign_of(std::uint64_t seeds, std::uint64_t effective, std::uint64_t 
     merge.add_file("a", lines);
     Manifest manifest;
     manifest.scenarios.push_back(CampaignScenario{"s", "s.json", "h", "", "holds", 1, 1, true});
-    return summarise(merge, manifest, {}, "2026-01-01", {});
+    return summarise(merge, manifest, {{}, "2026-01-01"}, {});
 }
 
 }  // namespace
@@ -135,7 +136,7 @@ TEST_CASE("merge: a chunk whose two runs differ is reported, not averaged", "[me
 
     CHECK(merge.conflicts().size() == 1);
     CHECK(merge.duplicates() == 1);
-    Summary const summary = summarise(merge, manifest_of(), {}, "2026-01-01", {});
+    Summary const summary = summarise(merge, manifest_of(), {{}, "2026-01-01"}, {});
     CHECK(summary.differences.size() == 1);
 }
 
@@ -170,7 +171,7 @@ TEST_CASE("summary: seeds with a planted bug are counted separately", "[summary]
     Merge merge;
     merge.add_file("a", lines);
 
-    Summary const summary = summarise(merge, manifest_of(), {}, "2026-01-01", {});
+    Summary const summary = summarise(merge, manifest_of(), {{}, "2026-01-01"}, {});
 
     CHECK(summary.seeds == 1);
     REQUIRE(summary.canaries.size() == 1);
@@ -192,9 +193,9 @@ TEST_CASE("summary: an expected probe that no seed reached proves too little", "
     manifest.scenarios.front().sometimes = {"never", "once"};
     manifest.scenarios.front().sometimes_after = 1;
 
-    Summary const enough = summarise(merge, manifest, {}, "2026-01-01", {});
+    Summary const enough = summarise(merge, manifest, {{}, "2026-01-01"}, {});
     manifest.scenarios.front().sometimes_after = 2;
-    Summary const too_few = summarise(merge, manifest, {}, "2026-01-01", {});
+    Summary const too_few = summarise(merge, manifest, {{}, "2026-01-01"}, {});
 
     CHECK(enough.never_reached == std::vector<std::string>{"never in 1 seeds of s"});
     CHECK(enough.proves_too_little());
@@ -205,25 +206,25 @@ TEST_CASE("summary: what a campaign lacks stands before what passed", "[summary]
     Merge merge;
     merge.add_file("a", to_json(ChunkResult{}) + "\n");
     Summary const summary =
-        summarise(merge, manifest_of(), {}, "2026-01-01", {Hole{3, 5, 0}, Hole{9, 9, 0}});
+        summarise(merge, manifest_of(), {{}, "2026-01-01"}, {Hole{3, 5, 0}, Hole{9, 9, 0}});
 
     std::string const markdown = summary_markdown(summary);
 
     std::size_t const missing = markdown.find("**completeness**: missing: chunks 3..5 of shard 1/");
     REQUIRE(missing != std::string::npos);
     CHECK(markdown.find("missing: chunks 9..9 of shard 1/") != std::string::npos);
-    CHECK(missing < markdown.find("virtual hours"));
+    CHECK(missing < markdown.find("## Scenarios"));
 }
 
 TEST_CASE("summary: a finding in a control is no campaign without failures", "[summary]") {
     Summary summary;
     summary.seeds = 80;
     summary.passed = 80;
-    CHECK_THAT(summary_markdown(summary), Catch::Contains("Nothing failed"));
+    CHECK_THAT(summary_markdown(summary), Catch::StartsWith("# Green: no bug in 80 runs"));
 
-    summary.findings.emplace_back().row.shortest = {failed_seed(1, "L2/x/none")};
+    summary.bugs = summary_of({failed_seed(1, "L2/x/none")}).bugs;
 
-    CHECK_THAT(summary_markdown(summary), !Catch::Contains("Nothing failed"));
+    CHECK_THAT(summary_markdown(summary), Catch::StartsWith("# Red: 1 bug in 80 runs"));
 }
 
 TEST_CASE("junit: a case fails if and only if the campaign is not green", "[summary]") {
@@ -232,7 +233,7 @@ TEST_CASE("junit: a case fails if and only if the campaign is not green", "[summ
         Merge merge;
         merge.add_file("a", lines);
         Summary const summary =
-            summarise(merge, manifest_of(), known, "2026-01-01", std::move(holes));
+            summarise(merge, manifest_of(), {known, "2026-01-01"}, std::move(holes));
         std::string const xml = junit_xml(summary, merge);
         std::size_t count = 0;
         for (std::size_t at = xml.find("<failure"); at != std::string::npos;
@@ -275,8 +276,8 @@ TEST_CASE("summary: a known finding looks fixed after enough seeds of its scenar
         merge.add_file("a", to_json(chunk));  // without a last line end
         Manifest manifest = manifest_of(scenarios);
         manifest.scenarios.front().name = chunk.scenario;
-        return summarise(merge, manifest, {{"gone/a/b", "9", "2026-05-01", "", scenario}},
-                         "2026-01-01", {});
+        return summarise(merge, manifest,
+                         {{{"gone/a/b", "9", "2026-05-01", "", scenario}}, "2026-01-01"}, {});
     };
 
     CHECK(after(299).looks_fixed.empty());
@@ -298,15 +299,15 @@ TEST_CASE("summary: known is shown, and past its date is red", "[summary]") {
     std::vector<KnownFinding> const known = {{"R16/x/none", "12", "2026-05-01", "slow"},
                                              {"gone/a/b", "9", "2026-05-01", ""}};
 
-    Summary const before = summarise(merge, manifest_of(), known, "2026-05-01", {});
-    Summary const after = summarise(merge, manifest_of(), known, "2026-05-02", {});
+    Summary const before = summarise(merge, manifest_of(), {known, "2026-05-01"}, {});
+    Summary const after = summarise(merge, manifest_of(), {known, "2026-05-02"}, {});
 
-    CHECK(before.red() == 0);
-    CHECK(after.red() == 1);
+    CHECK(before.red_bugs() == 0);
+    CHECK(after.red_bugs() == 1);
     CHECK(before.looks_fixed.empty());  // one seed tells nothing
     CHECK(before.not_seen == std::vector<std::string>{"gone/a/b (9)"});
     CHECK(closing_text(before, "f").find("fixed, please close") == std::string::npos);
-    CHECK(summarise(merge, manifest_of(), {}, "2026-05-01", {}).red() == 1);
+    CHECK(summarise(merge, manifest_of(), {{}, "2026-05-01"}, {}).red_bugs() == 1);
 }
 
 TEST_CASE("summary: a fault kind without effect in half of its seeds proves too little",
@@ -354,14 +355,14 @@ TEST_CASE("summary: 5,000 findings fit the limits of CI systems", "[summary]") {
         text += to_json(seed) + "\n";
     }
     merge.add_file("a", text);
-    Summary const summary = summarise(merge, manifest_of(), {}, "2026-01-01", {});
+    Summary const summary = summarise(merge, manifest_of(), {{}, "2026-01-01"}, {});
 
     std::string const markdown = summary_markdown(summary);
     std::string const lines = annotations(summary);
 
-    CHECK(summary.findings.size() == 5000);
+    CHECK(summary.bugs.size() == 5000);
     CHECK(markdown.size() <= 900'000);
-    CHECK(markdown.find("more signatures are in summary.json") != std::string::npos);
+    CHECK(markdown.find("more bugs are in summary.json") != std::string::npos);
     CHECK(std::count(lines.begin(), lines.end(), '\n') == 11);
     CHECK(lines.find(fmt::format("\n{} more in the summary", 4990 + problems_of(summary).size())) !=
           std::string::npos);
@@ -401,7 +402,7 @@ TEST_CASE("merge: a damaged line is refused by name, and a fail without its line
               "its chunk again"});
     CHECK(merge.torn() == 0);
     REQUIRE(merge.chunks_without_finding().size() == 1);
-    Summary const summary = summarise(merge, manifest_of(), {}, "2026-01-01", {});
+    Summary const summary = summarise(merge, manifest_of(), {{}, "2026-01-01"}, {});
     CHECK(summary.findings_lost == 1);
     CHECK(junit_xml(summary, merge).find("<failure") != std::string::npos);
 }

@@ -5,6 +5,7 @@
 #include "reports/pages/run_chart.h"
 #include "reports/pages/run_page.h"
 #include "reports/pages/run_picture.h"
+#include "tests/reports/campaign_samples.h"
 
 #include <catch2/catch.hpp>
 
@@ -340,25 +341,16 @@ TEST_CASE("a run without events has a page too") {
 }
 
 TEST_CASE("the page of a campaign links to the bundles and lists what was not found") {
-    Summary summary;
-    SummaryFinding finding;
-    finding.row.signature = "R4/other/none";
-    finding.row.seeds = 3;
-    SeedResult seed;
-    seed.scenario = "quick-swarm";
-    seed.seed = 42;
-    seed.trace_hash = 7;
-    seed.signature = finding.row.signature;
-    finding.row.shortest = {seed};
-    summary.findings = {finding};
+    SeedResult seed = failed_seed(0, "R4/other/none");
+    Summary summary = summary_of({seed});
     summary.canaries = {Canary{"ack-on-write", "ack-on-write", 64, 0, {}}};
-    std::string const page = campaign_page(summary);
-    CHECK(page.find("<a href=\"" + bundle_path(seed) + "/report.html\">") != std::string::npos);
-    CHECK(page.find("NOT FOUND") != std::string::npos);
-    CHECK(page.find("red signatures: 1") != std::string::npos);
+    CHECK_THAT(campaign_page(summary),
+               Catch::Contains("<a href=\"" + bundle_path(seed) + "/report.html\">") &&
+                   Catch::Contains("canary ack-on-write") && Catch::Contains("1 bug in 64 runs"));
 
-    summary.findings[0].row.shortest[0].trace_hash = 0;  // its worker died, so there is no page
-    CHECK_THAT(campaign_page(summary), Catch::Contains(bundle_path(seed) + "/repro.json\""));
+    seed.trace_hash = 0;  // its worker died, so there is no page
+    CHECK_THAT(campaign_page(summary_of({seed})),
+               Catch::Contains(bundle_path(seed) + "/repro.json\""));
 }
 
 TEST_CASE("the page of a campaign says what did not run") {

@@ -1,0 +1,232 @@
+// The lines of a card, in the order of a reader's questions: what broke, since when, what to type.
+#include "reports/pages/bug_card.h"
+
+#include "files/escape.h"
+#include "files/installation.h"
+#include "reports/pages/campaign_words.h"
+#include "reports/terms/rules.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cctype>
+
+namespace brokersim::reports {
+namespace {
+
+using Style = Piece::Style;
+
+std::string capitalised(std::string text) {
+    if (text.size() > 1 && std::isdigit(static_cast<unsigned char>(text[1])) == 0) {  // not "n2"
+        text.front() = static_cast<char>(std::toupper(static_cast<unsigned char>(text.front())));
+    }
+    return text;
+}
+
+void add_fact(Document& document, const char* label, Pieces pieces) {
+    pieces.insert(pieces.begin(), {{Style::bold, label}, " "});
+    document.paragraph(pieces);
+}
+
+void write_harm(Document& document, const SummaryBug& bug) {
+    const SeedResult& example = bug.example();
+    std::string const rule = example.violated.empty() ? "" : example.violated.front();
+    std::string const runs = count_of(bug.runs, "failing run");
+    add_fact(document, "Clients:",
+             {bug.harmful_runs == 0 ? "no message was lost or duplicated."
+              : bug.worst_loss > 0
+                  ? fmt::format("harmed in {} of {}; in the worst, {}.", bug.harmful_runs, runs,
+                                bug.worst_damage)
+                  : fmt::format("no message was lost or duplicated, but {} of {} broke another "
+                                "guarantee; in one, {}.",
+                                bug.harmful_runs, runs, bug.worst_damage)});
+    if (std::string const sentence = sentence_of_rule(rule); !sentence.empty()) {
+        // The sentence of a numbered rule is a promise; that of a code is its breach.
+        bool const is_promise = rule.size() > 1 && std::isdigit(rule[1]) != 0;
+        add_fact(document, is_promise ? "Broken promise:" : "Failure:",
+                 {fmt::format("{} (rule {})", sentence, rule)});
+    }
+    if (!example.mechanism.empty()) {  // else the title is this text
+        std::string_view text = example.summary;
+        text.remove_prefix(text.starts_with(rule + ": ") ? rule.size() + 2 : 0);
+        add_fact(document, "In one run:", {fmt::format("{}.", text)});
+    }
+}
+
+void write_frequency(Document& document, const Summary& summary, const SummaryBug& bug) {
+    std::string const scenario = bug.usual_scenario();
+    const BugRate& usual = bug.record.rates.at(scenario);
+    add_fact(
+        document, "How often:",
+        {fmt::format("{} of {} failed{} the scenario ", bug.runs, count_of(summary.seeds, "run"),
+                     bug.record.rates.size() == 1 ? ", all in" : "; most in"),
+         {Style::code, scenario},
+         bug.record.rates.size() == 1 && usual.runs == summary.seeds
+             ? "."
+             : fmt::format(" ({} of its {}).", usual.failed, usual.runs)});
+}
+
+std::string since_sentence(const Summary& summary, const SummaryBug& bug) {
+    const BugRecord& record = bug.record;
+    if (bug.age == SummaryBug::Age::unknown) {
+        return "unknown, as no previous campaign was given (--previous).";
+    }
+    if (bug.age == SummaryBug::Age::ongoing) {
+        return fmt::format("first seen with {}{}.", stamp_words(record.first_seen),
+                           record.not_seen_in
+                               ? "; not seen with " + stamp_words(*record.not_seen_in)
+                               : ", the first campaign that was compared");
+    }
+    double const expected = failures_expected(record.rates);
+    std::size_t const commits = summary.comparison->commits.size();
+    std::string const before = fmt::format("The previous campaign ({}) did not see it",
+                                           stamp_words(summary.comparison->previous));
+    if (chance_of_coincidence(record.rates) >= coincidence_max) {
+        return fmt::format(
+            "this campaign. {}, but would have met it only about {:.1f} times, so it may be older.",
+            before, expected);
+    }
+    return fmt::format(
+        "this campaign. {}, and would have met it about {:.0f} times{}.", before, expected,
+        commits == 0 ? ""
+        : commits == 1
+            ? ", so suspect the one commit since then: " + summary.comparison->commits.front()
+            : fmt::format(", so suspect the {} commits since then", commits));
+}
+
+/// The command that lets git find the commit; empty without two commits to search between.
+std::string bisect_command(const Summary& summary, const SummaryBug& bug) {
+    const BugRecord& record = bug.record;
+    if (!record.not_seen_in || record.not_seen_in->commit.empty() ||
+        record.first_seen.commit.empty() ||
+        record.not_seen_in->commit == record.first_seen.commit ||
+        program_call() != call_in_checkout) {
+        return "";
+    }
+    return fmt::format("git bisect start {} {} && git bisect run {} --bisect",
+                       shell_quoted(summary.manifest.commit),
+                       shell_quoted(record.not_seen_in->commit),
+                       replay_command(summary.manifest, bug.example()));
+}
+
+void write_smallest(Document& document, const SummaryBug& bug) {
+    constexpr std::ptrdiff_t open_lines_max = 25;
+    if (bug.smallest.empty()) {
+        return;
+    }
+    auto const finding = std::ranges::find_if(
+        bug.findings, [](const SummaryFinding& one) { return !one.shrunk.empty(); });
+    add_fact(document, "Smallest scenario",
+             {"that fails this way, with only the faults and settings that it needs: ",
+              {Style::link, "shrunk.json", finding->shrunk}});
+    std::ptrdiff_t const lines = std::ranges::count(bug.smallest, '\n');
+    if (lines > open_lines_max) {
+        document.begin_fold(fmt::format("Its {} lines", lines));
+    }
+    document.code("json", bug.smallest);
+    if (lines > open_lines_max) {
+        document.end_fold();
+    }
+}
+
+void write_signatures(Document& document, const SummaryBug& bug) {
+    constexpr std::size_t listed_max = 20;
+    document.begin_fold(
+        fmt::format("The {} in which it failed", count_of(bug.findings.size(), "way")));
+    document.paragraph(
+        {"Each has a signature: the broken rule, its cause, and the kind of fault that it needs."});
+    std::vector<Pieces> items;
+    for (const SummaryFinding& finding :
+         std::span{bug.findings}.first(std::min(bug.findings.size(), listed_max))) {
+        Pieces& item = items.emplace_back(Pieces{{Style::code, title_of(finding.row)},
+                                                 ": " + count_of(finding.row.seeds, "run")});
+        const SeedResult& seed = finding.row.shortest.front();
+        item.emplace_back(", such as ");
+        item.emplace_back(Style::link, fmt::format("{} {:#x}", seed.scenario, seed.seed),
+                          bundle_path(seed) + (is_unseen(seed) ? "/repro.json" : "/report.html"));
+    }
+    document.list(items);
+    document.end_fold();
+}
+
+void write_body(Document& document, const Summary& summary, const SummaryBug& bug) {
+    write_harm(document, bug);
+    write_frequency(document, summary, bug);
+    add_fact(document, "Since:", {since_sentence(summary, bug)});
+    if (const std::string& note = bug.findings.front().note; !note.empty()) {
+        add_fact(document, bug.is_tolerated() ? "Tolerated:" : "Was tolerated:", {note});
+    }
+    const SeedResult& example = bug.example();
+    add_fact(document, "To reproduce it", {"and get its explanation:"});
+    document.code("sh", repro_command(summary.manifest, example));
+    if (!is_unseen(example)) {
+        document.paragraph(
+            {{Style::link, "See the picture of this run", bundle_path(example) + "/report.html"}});
+    }
+    write_smallest(document, bug);
+    if (std::string const bisect = bisect_command(summary, bug); !bisect.empty()) {
+        document.begin_fold("Find the commit");
+        document.code("sh", bisect);
+        document.end_fold();
+    }
+    if (!bug.is_tolerated()) {
+        document.begin_fold("Keep campaigns green until it is fixed");
+        document.paragraph(
+            {"Add this to the list in ", {Style::code, "scenarios/known-findings.json"}, ":"});
+        document.code("json", known_entry(summary, bug));
+        document.end_fold();
+    }
+    write_signatures(document, bug);
+}
+
+std::string ticket_key(std::string name) {
+    std::ranges::replace_if(
+        name, [](unsigned char c) { return std::isalnum(c) == 0 && c != '_' && c != '.'; }, '_');
+    constexpr std::size_t length_max = 100;
+    return name.substr(0, length_max);
+}
+
+Ticket ticket_of(const BugRecord& record, const char* state,
+                 const std::function<void(Document&)>& write) {
+    constexpr std::size_t bytes_max = 60'000;  // GitHub takes 65,536 characters
+    std::unique_ptr<Document> const document = markdown_document(bytes_max);
+    document->title(Document::Tone::bad, "brokersim", capitalised(record.title));
+    write(*document);
+    std::string const key = ticket_key(record.marks.name);
+    return {key + ".md",
+            fmt::format("{}{}: {} -->\n{}", ticket_mark, key, state, document->finish())};
+}
+
+}  // namespace
+
+void write_card(Document& document, const Summary& summary, const SummaryBug& bug) {
+    document.begin_card(bug.is_tolerated() ? Document::Tone::neutral : Document::Tone::bad,
+                        capitalised(label_of(bug)), capitalised(bug.record.title));
+    write_body(document, summary, bug);
+    document.end_card();
+}
+
+std::vector<Ticket> tickets_of(const Summary& summary) {
+    std::string const stamp = stamp_words(summary.stamp());
+    std::vector<Ticket> tickets;
+    for (const SummaryBug& bug : summary.bugs) {
+        if (!bug.is_tolerated()) {
+            tickets.push_back(ticket_of(bug.record, "seen", [&](Document& document) {
+                document.paragraph({fmt::format("Last seen with {}.", stamp)});
+                write_body(document, summary, bug);
+            }));
+        }
+    }
+    for (const BugRecord& absent :
+         summary.comparison ? summary.comparison->absent : std::vector<BugRecord>{}) {
+        if (chance_of_coincidence(absent.rates) < coincidence_max) {
+            tickets.push_back(ticket_of(absent, "gone", [&](Document& document) {
+                document.paragraph(
+                    {fmt::format("Not seen with {}. {}", stamp, absence_sentence(absent))});
+            }));
+        }
+    }
+    return tickets;
+}
+
+}  // namespace brokersim::reports

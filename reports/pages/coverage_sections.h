@@ -1,0 +1,23 @@
+// The parts of a campaign's reports that say how much it has tested.
+#pragma once
+
+#include "reports/pages/document.h"
+#include "reports/results/summary.h"
+
+#include <string>
+
+namespace brokersim::reports {
+
+/// The discovery curves, and whether a longer campaign would find more.
+void write_discovery(Document& document, const Summary& summary);
+/// What the runs reached and checked, and what they never did.
+void write_coverage(Document& document, const Summary& summary);
+
+/// The meaning of a probe, its name, and its line in the sources if that is known.
+Pieces probe_pieces(const Summary& summary, const std::string& probe);
+
+/// For the console: the lines that runs reached, and the first changed lines that none did. Empty
+/// for a campaign without coverage.
+std::string untested_lines(const Untested& untested);
+
+}  // namespace brokersim::reports

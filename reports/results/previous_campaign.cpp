@@ -1,0 +1,88 @@
+// The reader of the fields that summary_json.cpp writes for the next campaign.
+#include "reports/results/previous_campaign.h"
+
+#include "files/json_text.h"
+
+#include <fmt/core.h>
+#include <nlohmann/json.hpp>
+
+namespace brokersim::reports {
+namespace {
+
+using Json = nlohmann::ordered_json;
+
+CampaignStamp read_stamp(const Json& json) {
+    return {json.at("commit").get<std::string>(), json.at("began").get<std::string>()};
+}
+
+BugRecord read_record(const Json& json) {
+    BugRecord record;
+    json.at("bug").get_to(record.marks.name);
+    json.at("symptoms").get_to(record.marks.symptoms);
+    json.at("title").get_to(record.title);
+    record.first_seen = read_stamp(json.at("first_seen"));
+    if (json.contains("not_seen_in")) {
+        record.not_seen_in = read_stamp(json.at("not_seen_in"));
+    }
+    for (const auto& [scenario, rate] : json.at("scenarios").items()) {
+        record.rates[scenario] = {rate.at("failed").get<std::uint64_t>(),
+                                  rate.at("seeds").get<std::uint64_t>(),
+                                  rate.value("seeds_since", std::uint64_t{0})};
+    }
+    return record;
+}
+
+PreviousCampaign read_campaign(const Json& json) {
+    PreviousCampaign previous;
+    previous.stamp = read_stamp(json);
+    previous.identity =
+        json.at("campaign_seed").get<std::string>() + " " + json.at("source").get<std::string>();
+    for (const auto& [name, counts] : json.at("scenarios").items()) {
+        counts.at("seeds").get_to(previous.runs[name]);
+    }
+    for (const char* const list : {"bugs", "known_bugs", "absent_bugs"}) {
+        for (const Json& bug : json.at(list)) {
+            if (!bug.value("probably_fixed", false)) {
+                previous.bugs.push_back(read_record(bug));
+            }
+        }
+    }
+    for (const auto& [name, shares] : json.at("probe_seeds").items()) {
+        shares.at("seeds").get_to(previous.probes[name].runs);
+        shares.at("reached").get_to(previous.probes[name].reached);
+    }
+    if (json.contains("search")) {
+        previous.never_entered.emplace();
+        for (const Json& function : json.at("search").at("unreached")) {
+            if (!function.at("entered").get<bool>()) {
+                previous.never_entered->insert(function.at("file").get<std::string>() + " " +
+                                               function.at("function").get<std::string>());
+            }
+        }
+    }
+    return previous;
+}
+
+}  // namespace
+
+tl::expected<PreviousCampaign, std::string> parse_previous_campaign(std::string_view summary_json) {
+    auto const json = parse_json(summary_json);
+    if (!json) {
+        return tl::unexpected(in_words(json.error(), summary_json));
+    }
+    if (json->contains("campaign_seed") && json->contains("findings") && !json->contains("began")) {
+        return tl::unexpected(
+            std::string{"an older brokersim wrote it; `merge` of its folder writes it anew"});
+    }
+    try {
+        return read_campaign(*json);
+    } catch (const Json::exception&) {
+        return tl::unexpected(std::string{"it is not the summary.json of a campaign"});
+    }
+}
+
+std::string identity_of(const Manifest& manifest) {
+    return fmt::format("{:#x} {}", manifest.campaign_seed, manifest.source);
+}
+
+}  // namespace brokersim::reports

@@ -1,0 +1,76 @@
+// Triage: sorts the failures of a campaign into bugs, and tells which of them are tolerated.
+//
+// A failure belongs to a known finding if one fits, else to a bug of the previous campaign, else to
+// a cluster of the remaining failures. So a frequent old bug cannot absorb a rare new one.
+#pragma once
+
+#include "reports/results/comparison.h"
+#include "reports/results/known.h"
+#include "reports/results/merge.h"
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace brokersim::reports {
+
+/// What a campaign knows of failures before it runs.
+struct Background {
+    std::vector<KnownFinding> known;
+    std::string today;  // "2026-03-31"
+    std::optional<PreviousCampaign> previous = {};
+    bool only_new = false;  // tolerates the bugs of `previous`
+
+    /// Whether this failure alone suffices to tell that it is tolerated.
+    [[nodiscard]] bool tolerates(const SeedResult& failure) const;
+};
+
+struct SummaryFinding {
+    enum class State : std::uint8_t { fresh, known, expired };
+    SignatureRow row;
+    State state = State::fresh;
+    std::string group;    // group_of() its signature
+    std::string bug;      // the name of its bug; for a known signature, its group
+    std::string note;     // why it is tolerated, or was
+    std::string shrunk;   // path of its shrunk scenario, relative to the campaign's folder
+    std::string failure;  // the content of failure.txt in its bundle; empty: there is none
+};
+std::string_view name_of(SummaryFinding::State state);
+
+struct SummaryBug {
+    /// unknown: there is no previous campaign.
+    enum class Age : std::uint8_t { unknown, fresh, ongoing };
+
+    /// The most frequent first; all have the same state. The first one is the bug's example.
+    std::vector<SummaryFinding> findings;
+    BugRecord record;  // for a fresh bug, BugRate::other_runs are those of the previous campaign
+    Age age = Age::unknown;
+    std::uint64_t runs = 0;
+    std::uint64_t harmful_runs = 0;  // in which clients saw damage
+    std::int64_t worst_loss = 0;     // the most messages that one of these lost or duplicated
+    std::string worst_damage;        // the SeedResult::damage of that run
+    std::string smallest;            // the text of a shrunk scenario; set by the caller
+
+    [[nodiscard]] const std::string& name() const { return record.marks.name; }
+    [[nodiscard]] const SeedResult& example() const {
+        return findings.front().row.shortest.front();
+    }
+    [[nodiscard]] SummaryFinding::State state() const { return findings.front().state; }
+    [[nodiscard]] bool is_tolerated() const { return state() == SummaryFinding::State::known; }
+    /// The scenario that it failed most often.
+    [[nodiscard]] std::string usual_scenario() const;
+};
+std::string_view name_of(SummaryBug::Age age);
+
+struct Triage {
+    std::vector<SummaryBug> bugs;        // tolerated ones last, and ongoing ones before them
+    std::vector<BugRecord> absent;       // bugs of the previous campaign that no failure shows
+    std::vector<KnownFinding> not_seen;  // known findings that no failure shows
+};
+/// runs: by scenario.
+Triage triage(const Merge& merge, const std::map<std::string, std::uint64_t>& runs,
+              const CampaignStamp& stamp, const Background& background);
+
+}  // namespace brokersim::reports
