@@ -3,6 +3,7 @@
 import os
 import re
 import shlex
+import shutil
 import subprocess
 from pathlib import Path
 
@@ -62,28 +63,50 @@ def shell(tmp_path, script, **variables):
 
 
 def play_steps(tmp_path, steps, contexts):
-    """The commands of a job on GitHub, without those that install packages."""
+    """The commands of a job on GitHub, without those that install packages or are optional."""
     def filled(text):
         return re.sub(r"\$\{\{ *([\w.]+) *\}\}", lambda found: contexts[found.group(1)], str(text))
 
     for step in steps:
-        if not step.get("run", "apt-get").startswith("apt-get"):
+        is_optional = "vars." in step.get("if", "")
+        if not step.get("run", "apt-get").startswith("apt-get") and not is_optional:
             done = shell(tmp_path, filled(step["run"]), GITHUB_STEP_SUMMARY=str(
-                tmp_path / "step.md"), GITHUB_WORKSPACE=str(tmp_path / "tree"), GITHUB_RUN_ID="17",
+                tmp_path / "step.md"), GITHUB_WORKSPACE=str(tmp_path / "tree"),
+                         GITHUB_RUN_ID=contexts.get("github.run_id", ""),
                          **{name: filled(value) for name, value in step.get("env", {}).items()})
             assert done.returncode == 0, f"the step {step['run']}: {done.stdout + done.stderr}"
 
 
+def next_night(tmp_path):
+    """A new machine has only what the cache holds."""
+    for folder in (tmp_path / "tree/runs").iterdir():
+        if folder.name != "previous":
+            shutil.rmtree(folder)
+
+
+def assert_follows_a_night(tmp_path):
+    assert "previous" in summary(tmp_path / "tree/runs/night"), "the night is compared"
+    assert (tmp_path / "tree/runs/previous/corpus.jsonl").exists(), "the corpus is carried on"
+
+
 def test_github(tmp_path):
+    jobs = yaml_module().safe_load((READY / "github-nightly.yml").read_text())["jobs"]
+    matrix = jobs["part"]["strategy"]["matrix"]
+    corpora = {more["part"]: more["corpus"] for more in matrix["include"]}
+    for night in ("17", "18"):
+        for part in matrix["part"]:
+            play_steps(tmp_path, jobs["part"]["steps"], {
+                "matrix.part": str(part), "matrix.corpus": corpora.get(part, ""),
+                "github.run_id": night})
+        play_steps(tmp_path, jobs["merge"]["steps"], {})
+        assert summary(tmp_path / "tree/runs/night")["seeds"] > 0, "a night has one answer"
+        (next_night if night == "17" else assert_follows_a_night)(tmp_path)
     jobs = yaml_module().safe_load((READY / "github-pull-request.yml").read_text())["jobs"]
+    (tmp_path / "step.md").unlink()
     play_steps(tmp_path, jobs["campaign"]["steps"],
                {"github.event.pull_request.head.sha": "2a" * 20})
-    assert "seeds" in (tmp_path / "step.md").read_text(), "a pull request gets its summary"
-    jobs = yaml_module().safe_load((READY / "github-nightly.yml").read_text())["jobs"]
-    for part in jobs["part"]["strategy"]["matrix"]["part"]:
-        play_steps(tmp_path, jobs["part"]["steps"], {"matrix.part": str(part)})
-    play_steps(tmp_path, jobs["merge"]["steps"], {})
-    assert summary(tmp_path / "tree/runs/night")["seeds"] > 0, "a night has one answer"
+    assert "Since the previous campaign" in (tmp_path / "step.md").read_text(), \
+        "a pull request gets its summary"
     for ours, ready in (("pull-request", "github-pull-request"), ("nightly", "github-nightly")):
         assert Path(ROOT, f".github/workflows/{ours}.yml").read_text() == \
             (READY / f"{ready}.yml").read_text(), f"the project uses {ready}.yml itself"
@@ -91,9 +114,9 @@ def test_github(tmp_path):
 
 def test_actions_run_on_node_24():
     """GitHub's runners no longer have Node 20."""
-    first_major = {"checkout": 5, "upload-artifact": 6, "download-artifact": 7}
+    first_major = {"checkout": 5, "upload-artifact": 6, "download-artifact": 7, "cache": 5}
     for path in (*READY.glob("github-*.yml"), ROOT / "docs/how-to/run-a-night.md"):
-        used = re.findall(r"uses: actions/([\w-]+)@v(\d+)", path.read_text())
+        used = re.findall(r"uses: actions/([\w-]+)(?:/\w+)?@v(\d+)", path.read_text())
         assert used and all(int(major) >= first_major[name] for name, major in used), \
             f"the actions of {path.name}"
 
@@ -104,21 +127,23 @@ def minutes(text):
 
 def test_gitlab(tmp_path):
     jobs = yaml_module().safe_load((READY / "gitlab-ci.yml").read_text())
-    budget = minutes(re.search(r"--budget (\w+)", jobs["campaign"]["script"][0]).group(1))
+    budget = minutes(re.search(r"--budget (\w+)", jobs["campaign"]["script"][-1]).group(1))
     script = minutes(jobs["campaign"]["variables"]["RUNNER_SCRIPT_TIMEOUT"])
     assert 30 + budget * 1.1 <= script < minutes(jobs["campaign"]["timeout"]) <= 180, \
         "a hosted runner has time to build, run, shrink and upload"
     parts = jobs["campaign"]["parallel"]
-    told = {"CI_PIPELINE_ID": "18", "CI_NODE_TOTAL": str(parts)}
-    subprocess.run(["rm", "-rf", tmp_path / "tree/runs"], check=True)
-    for part in range(1, parts + 1):
-        done = shell(tmp_path, "\n".join(jobs["campaign"]["script"]), CI_NODE_INDEX=str(part),
-                     **told)
-        assert done.returncode == 0 and f"part {part} of {parts}" in done.stderr, \
-            f"GitLab, part {part}: {done.stderr}"
-    done = shell(tmp_path, "\n".join(jobs["merge"]["script"]), **told)
-    assert done.returncode == 0 and (tmp_path / "tree/runs/night/junit.xml").exists(), \
-        f"GitLab merges: {done.stderr}"
+    for night in ("18", "19"):
+        told = {"CI_PIPELINE_ID": night, "CI_NODE_TOTAL": str(parts)}
+        for part in range(1, parts + 1):
+            done = shell(tmp_path, "\n".join(jobs["campaign"]["script"]), CI_NODE_INDEX=str(part),
+                         **told)
+            assert done.returncode == 0 and f"part {part} of {parts}" in done.stderr, \
+                f"GitLab, part {part}: {done.stderr}"
+        done = shell(tmp_path, "\n".join(jobs["merge"]["script"] + jobs["merge"]["after_script"]),
+                     TICKET_TOKEN="", **told)
+        assert done.returncode == 0 and (tmp_path / "tree/runs/night/junit.xml").exists(), \
+            f"GitLab merges: {done.stderr}"
+        (next_night if night == "18" else assert_follows_a_night)(tmp_path)
 
 
 def test_kubernetes(tmp_path):
@@ -131,10 +156,11 @@ def test_kubernetes(tmp_path):
         "a pod knows its share of the node"
     words = [word.replace("/runs", str(tmp_path / "volume"))
              for word in container["command"] + container["args"]]
-    for index in (4, 0):
+    for index in (4, 0, 3):
         done = shell(tmp_path, shlex.join(words), JOB_COMPLETION_INDEX=str(index))
         assert done.returncode == 0 and f"part {index + 1} of {job['completions']}" in \
             done.stderr, f"pod {index}: {done.stderr}"
+        assert ("skipping the corpus" in done.stderr) == (index == 3), "it looks for the corpus"
 
 
 def test_slurm(tmp_path):
@@ -154,7 +180,7 @@ done
 """)
 
     def submit(answer, **variables):
-        done = shell(tmp_path, str(READY / "slurm.sh"), PARTS="3", BUDGET="8h",
+        done = shell(tmp_path, str(READY / "slurm.sh"), PARTS="4", BUDGET="8h",
                      BROKERSIM="brokersim", ANSWER=answer, **variables)
         assert done.returncode == 0, f"an array and its merge, as job {answer}: {done.stderr}"
         return [line.split()
@@ -163,9 +189,12 @@ done
     array, merge = submit("31")
     assert summary(tmp_path / "tree/runs/night-31")["seeds"] > 0, "the night has one answer"
     assert "--time=558" in array and "--time=60" in merge, "both jobs ask for their time"
-    for path in tmp_path.glob("tree/runs/night-31/*-02-of-03*"):
+    for path in tmp_path.glob("tree/runs/night-31/*-02-of-04*"):
         path.unlink()
     array, merge = submit("32;east", NIGHT="31", ARRAY="2")
     assert {"--dependency=afterany:32", "--clusters=east"} <= set(merge), \
         "the merge waits for that job on its cluster"
     assert summary(tmp_path / "tree/runs/night-31")["holes"] == [], "a missing part joins its night"
+    submit("33")
+    assert "previous" in summary(tmp_path / "tree/runs/night-33"), "the next night is compared"
+    assert (tmp_path / "tree/runs/night-33/corpus.jsonl").exists(), "it searches by feedback"

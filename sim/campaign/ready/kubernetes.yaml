@@ -1,9 +1,12 @@
 # A night on Kubernetes: the pods of an Indexed Job share a campaign in one folder.
 #
-#   sed "s/20260101/$(date +%Y%m%d)/g" kubernetes.yaml | kubectl apply -f -
+#   sed "s/20260101/$(date +%Y%m%d)/g; s/20251231/$(date -d yesterday +%Y%m%d)/g" kubernetes.yaml |
+#       kubectl apply -f -
 #
 # The image is Debian with the package of brokersim; the volume can be mounted by all pods. When
-# all have ended, `brokersim merge /runs/20260101` in a pod with that volume gives the answer.
+# all have ended, this command in a pod with that volume gives the answer:
+#
+#   brokersim merge /runs/20260101 --previous /runs/20251231
 apiVersion: batch/v1
 kind: Job
 metadata:
@@ -28,8 +31,12 @@ spec:
       containers:
         - name: brokersim
           image: registry.example.com/brokersim
-          command: [brokersim, campaign, --budget, 8h, --seed, "20260101"]
-          args: [--shard-count, "16", --out, /runs/20260101]
+          command: [sh, -c]
+          args:  # every fourth pod searches by feedback, from the previous night's corpus
+            - |
+              case $JOB_COMPLETION_INDEX in 3 | 7 | 11 | 15) set -- --corpus /runs/20251231 ;; esac
+              exec brokersim campaign --budget 8h --seed 20260101 --shard-count 16 "$@" \
+                  --out /runs/20260101
           resources:  # brokersim counts its workers by the limits: one processor and 2Gi for each
             requests: {cpu: "2", memory: 4Gi}
             limits: {cpu: "2", memory: 4Gi}

@@ -22,15 +22,25 @@ if [ -z "${SLURM_ARRAY_TASK_ID:-}" ]; then
     # budget, and half an hour is for pins, planted bugs and reports.
     minutes=$((budget_s * 11 / 600 + 30))
     mkdir -p runs
+    export PREVIOUS=  # the night with the newest summary
+    for summary in runs/night-*/summary.json; do
+        if [[ $summary != "runs/night-${NIGHT:-}/"* && $summary -nt $PREVIOUS/summary.json ]]; then
+            PREVIOUS=${summary%/*}
+        fi
+    done
     submitted=$(sbatch --parsable --time="$minutes" --array="${ARRAY:-1-$PARTS}" "$0")
     # On a site with several clusters, sbatch prints ID;CLUSTER.
     IFS=';' read -r job cluster <<<"$submitted"
     night=${NIGHT:-$job}
     sbatch ${cluster:+"--clusters=$cluster"} --dependency="afterany:$job" --time=60 \
         --job-name=brokersim-merge --output="runs/night-$night.log" \
-        --wrap "$brokersim merge runs/night-$night"
+        --wrap "$brokersim merge runs/night-$night ${PREVIOUS:+--previous $PREVIOUS}"
     exit
 fi
 night=${NIGHT:-$SLURM_ARRAY_JOB_ID}
-exec "$brokersim" campaign --budget "$BUDGET" --seed "$night" \
+search=()
+if ((SLURM_ARRAY_TASK_ID % 4 == 0)); then  # every fourth part searches by feedback
+    search=(--search guided ${PREVIOUS:+--corpus "$PREVIOUS"})
+fi
+exec "$brokersim" campaign --budget "$BUDGET" --seed "$night" "${search[@]}" \
     --shard "$SLURM_ARRAY_TASK_ID/$PARTS" --out "runs/night-$night"
