@@ -44,6 +44,8 @@ public:
         : partition_{partition}, identity_{identity}, disk_{disk}, ops_{ops} {}
 
     void write(const Base& base);
+    /// Each of them holds an open file.
+    [[nodiscard]] std::size_t files_in_flight() const { return jobs_.size(); }
     /// Returns whether the operation belongs to one of these files.
     bool on_disk_done(const DiskDone& done);
     /// The newest base that became durable since the last call.

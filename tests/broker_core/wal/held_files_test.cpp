@@ -80,6 +80,20 @@ TEST_CASE("wal: files that are written to their end do not stay open", "[wal]") 
     CHECK(at.open_files() == 0);
 }
 
+TEST_CASE("wal: of snapshots that outpace the disk, only a few and the last are written", "[wal]") {
+    SmallSegments at;
+
+    for (std::uint64_t index = 1; index <= 90; ++index) {
+        at.log->install(Base{LogIndex{index}, Term{}, true, Bytes(10)});
+        at.log->flush();
+    }
+    at.run();
+
+    CHECK(at.probes.count(Probe::wal_base_durable) == 5);
+    at.crash_process();
+    CHECK(at.boot().base.index == LogIndex{90});
+}
+
 TEST_CASE("wal: restarts do not accumulate space that was allocated and never written", "[wal]") {
     constexpr std::uint64_t segment = 64 * 1024;
     SmallSegments at{segment};
