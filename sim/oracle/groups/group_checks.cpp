@@ -145,6 +145,11 @@ void GroupChecks::on_step(std::uint32_t node, const broker::Node& state, const b
     if (std::ranges::any_of(state.facts(), moves_start)) {
         check_rewrite(node, *state.coordinator(), *state.replica(offsets_), evidence_.violations);
     }
+    if (call != nullptr && call->as<protocol::OffsetCommitRequest>() != nullptr) {
+        // Its group exists only once the commit is stored, but it must not expire meanwhile.
+        std::string const name{call->group()};
+        broker.groups.try_emplace(name, evidence_, tuning_, node, name, before->group(name), now);
+    }
     for (auto& [name, rules] : broker.groups) {
         rules.on_step(before->group(name), broker.view->group(name),
                       call != nullptr && call->group() == name ? call : nullptr, now);
