@@ -146,33 +146,44 @@ std::map<std::string, std::string> bugs_of(const std::vector<const SeedResult*>&
     return names;
 }
 
-void BugMarks::add(const std::vector<std::string>& more) {
-    std::set<std::string> all{symptoms.begin(), symptoms.end()};
-    all.insert(more.begin(), more.end());
-    symptoms.assign(all.begin(), all.end());
+void BugMarks::add(const BugMarks& more) {
+    std::set<std::string> first{symptoms.begin(), symptoms.end()};
+    first.insert(more.symptoms.begin(), more.symptoms.end());
+    std::set<std::string> later{consequences.begin(), consequences.end()};
+    later.insert(more.consequences.begin(), more.consequences.end());
+    symptoms.assign(first.begin(), first.end());
+    consequences.clear();
+    std::ranges::set_difference(later, first, std::back_inserter(consequences));
 }
 
 BugMarks marks_of(std::string name, const std::vector<const SeedResult*>& failures) {
-    std::vector<std::string> symptoms;
-    symptoms.reserve(failures.size());
+    BugMarks seen;
     for (const SeedResult* const failure : failures) {
-        symptoms.push_back(first_symptom(*failure));
+        seen.symptoms.push_back(first_symptom(*failure));
+        seen.consequences.insert(seen.consequences.end(), failure->symptoms.begin(),
+                                 failure->symptoms.end());
     }
     BugMarks marks{std::move(name), {}};
-    marks.add(symptoms);
+    marks.add(seen);
     return marks;
 }
 
 std::set<std::string> symptoms_shown(const BugMarks& bug,
                                      const std::vector<const SeedResult*>& failures) {
-    std::set<std::string> shown;
+    std::multiset<std::string> own;
+    std::multiset<std::string> strays;
     for (const SeedResult* const failure : failures) {
         std::string symptom = first_symptom(*failure);
         if (symptom == bug.name || std::ranges::count(bug.symptoms, symptom) > 0) {
-            shown.insert(std::move(symptom));
+            own.insert(std::move(symptom));
+        } else if (std::ranges::count(bug.consequences, symptom) > 0) {
+            strays.insert(std::move(symptom));
         }
     }
-    return shown;
+    if (10 * strays.size() <= own.size()) {
+        own.merge(strays);
+    }
+    return {own.begin(), own.end()};
 }
 
 }  // namespace brokersim::reports

@@ -39,16 +39,19 @@ std::string first_symptom(const SeedResult& failure);
 /// The order of the failures does not matter.
 std::map<std::string, std::string> bugs_of(const std::vector<const SeedResult*>& failures);
 
-/// Identifies a bug across campaigns.
+/// Identifies a bug across campaigns. Both lists are sorted.
 struct BugMarks {
     std::string name;
-    std::vector<std::string> symptoms;  // the first symptoms of its failures, sorted
+    std::vector<std::string> symptoms;           // with which its failures begin
+    std::vector<std::string> consequences = {};  // the symptoms that only come later in them
 
-    void add(const std::vector<std::string>& more);
+    void add(const BugMarks& more);
 };
 BugMarks marks_of(std::string name, const std::vector<const SeedResult*>& failures);
 
-/// The first symptoms of those failures that belong to this bug.
+/// The first symptoms of those failures that belong to this bug: its own symptoms, and its
+/// consequences as long as they begin at most a tenth as many failures. Now and then a consequence
+/// shows before its cause; if it often does, it has another cause.
 std::set<std::string> symptoms_shown(const BugMarks& bug,
                                      const std::vector<const SeedResult*>& failures);
 

@@ -27,17 +27,21 @@ std::string two_weeks_after(std::string_view date) {
                        static_cast<unsigned>(later.month()), static_cast<unsigned>(later.day()));
 }
 
+std::string json_list(std::vector<std::string> names) {
+    std::ranges::transform(names, names.begin(),
+                           [](const std::string& name) { return json_quoted(name); });
+    return fmt::format("[{}]", fmt::join(names, ", "));
+}
+
 }  // namespace
 
 std::string known_entry(const BugMarks& bug, std::string_view scenario, std::string_view today) {
-    std::vector<std::string> symptoms;
-    for (const std::string& symptom : bug.symptoms) {
-        symptoms.push_back(json_quoted(symptom));
-    }
+    std::string const consequences =
+        bug.consequences.empty() ? "" : R"(, "consequences": )" + json_list(bug.consequences);
     return fmt::format(
-        R"({{"bug": {}, "symptoms": [{}], "scenario": {}, "until": "{}", "issue": ""}})",
-        json_quoted(bug.name), fmt::join(symptoms, ", "), json_quoted(scenario),
-        two_weeks_after(today));
+        R"({{"bug": {}, "until": "{}", "issue": "", "scenario": {}, "symptoms": {}{}}})",
+        json_quoted(bug.name), two_weeks_after(today), json_quoted(scenario),
+        json_list(bug.symptoms), consequences);
 }
 
 }  // namespace brokersim::reports

@@ -19,6 +19,7 @@ BugRecord read_record(const Json& json) {
     BugRecord record;
     json.at("bug").get_to(record.marks.name);
     json.at("symptoms").get_to(record.marks.symptoms);
+    json.at("consequences").get_to(record.marks.consequences);
     json.at("title").get_to(record.title);
     record.first_seen = read_stamp(json.at("first_seen"));
     if (json.contains("not_seen_in")) {

@@ -77,6 +77,7 @@ Json stamp_json(const CampaignStamp& stamp) {
 Json record_json(const BugRecord& record) {
     Json json = {{"bug", record.marks.name},
                  {"symptoms", record.marks.symptoms},
+                 {"consequences", record.marks.consequences},
                  {"title", record.title},
                  {"first_seen", stamp_json(record.first_seen)},
                  {"scenarios", Json::object()}};

@@ -125,12 +125,14 @@ private:
             return absent;
         }
         for (const BugRecord& earlier : background_.previous->bugs) {
-            std::vector<Row*> const rows = rows_showing(earlier.marks);
-            for (Row* const row : rows) {
-                bool const is_named = row->finding.row.symptom == earlier.marks.name;
-                row->earlier = row->earlier == nullptr || is_named ? &earlier : row->earlier;
+            for (Row* const row : rows_showing(earlier.marks)) {
+                bool const is_its_own =
+                    std::ranges::count(earlier.marks.symptoms, row->finding.row.symptom) > 0;
+                row->earlier = row->earlier == nullptr || is_its_own ? &earlier : row->earlier;
             }
-            if (rows.empty()) {
+        }
+        for (const BugRecord& earlier : background_.previous->bugs) {
+            if (std::ranges::count(rows_, &earlier, &Row::earlier) == 0) {
                 for (auto& [scenario, rate] : absent.emplace_back(earlier).rates) {
                     rate.other_runs += runs_of(runs, scenario);
                 }
@@ -200,7 +202,7 @@ private:
             bug.age = SummaryBug::Age::ongoing;
             record.first_seen = earlier->first_seen;
             record.not_seen_in = earlier->not_seen_in;
-            record.marks.add(earlier->marks.symptoms);
+            record.marks.add(earlier->marks);
         } else if (background_.previous) {
             bug.age = SummaryBug::Age::fresh;
             record.not_seen_in = background_.previous->stamp;

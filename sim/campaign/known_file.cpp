@@ -21,8 +21,8 @@ namespace {
 
 constexpr const char* copy_entry = "copy the entry from the campaign's report";
 constexpr const char* usual_path = "scenarios/known-findings.json";
-constexpr std::array<std::string_view, 7> keys = {"bug",   "symptoms", "signature", "scenario",
-                                                  "issue", "until",    "note"};
+constexpr std::array<std::string_view, 8> keys = {
+    "bug", "symptoms", "consequences", "signature", "scenario", "issue", "until", "note"};
 
 std::string date_text(std::chrono::year_month_day date) {
     return fmt::format("{:04}-{:02}-{:02}", static_cast<int>(date.year()),
@@ -112,8 +112,9 @@ private:
             return known;
         }
         for (const JsonMember& member : entry.members) {
-            if (member.key == "symptoms") {
-                known.bug.symptoms = read_symptoms(member.value);
+            if (member.key == "symptoms" || member.key == "consequences") {
+                (member.key == "symptoms" ? known.bug.symptoms : known.bug.consequences) =
+                    read_symptoms(member);
                 continue;
             }
             std::string* const field = member.key == "signature"  ? &known.signature
@@ -138,7 +139,8 @@ private:
                 *field = member.value.text;
             }
         }
-        if (entry.find("bug") != nullptr || entry.find("symptoms") != nullptr) {
+        if (entry.find("bug") != nullptr || entry.find("symptoms") != nullptr ||
+            entry.find("consequences") != nullptr) {
             check_bug(entry, known.bug);
         } else {
             check_signature(entry, known.signature);
@@ -147,13 +149,14 @@ private:
         return known;
     }
 
-    std::vector<std::string> read_symptoms(const JsonValue& list) {
+    std::vector<std::string> read_symptoms(const JsonMember& member) {
+        const JsonValue& list = member.value;
         std::vector<std::string> symptoms;
         for (const JsonValue& item : list.items) {
             symptoms.push_back(item.is(JsonValue::Kind::string) ? item.text : "");
         }
         if (!list.is(JsonValue::Kind::list) || std::ranges::count(symptoms, "") > 0) {
-            refuse(list.span, "\"symptoms\" is not a list of names", copy_entry);
+            refuse(list.span, fmt::format("\"{}\" is not a list of names", member.key), copy_entry);
         }
         return symptoms;
     }
@@ -177,10 +180,10 @@ private:
             words.push_back({key});
         }
         std::optional<std::string> const near = nearest(member.key, words);
-        refuse(
-            member.key_span, fmt::format("\"{}\" is unknown", member.key),
-            near ? fmt::format("write \"{}\"", *near)
-                 : "an entry has bug and symptoms or a signature, scenario, issue, until and note");
+        refuse(member.key_span, fmt::format("\"{}\" is unknown", member.key),
+               near ? fmt::format("write \"{}\"", *near)
+                    : "an entry has bug, symptoms and consequences or a signature, and scenario, "
+                      "issue, until and note");
     }
 
     void check_signature(const JsonValue& entry, const std::string& signature) {

@@ -75,9 +75,18 @@ TEST_CASE("triage: a frequent known bug does not absorb a new one", "[summary]")
 }
 
 TEST_CASE("triage: the offered entry ends after two weeks", "[summary]") {
-    CHECK(known_entry({"R7", {"R25", "R7"}}, "s", "2027-12-25") ==
-          R"({"bug": "R7", "symptoms": ["R25", "R7"], "scenario": "s", "until": "2028-01-08", )"
-          R"("issue": ""})");
+    CHECK(known_entry({"R7", {"R25", "R7"}, {"R4"}}, "s", "2027-12-25") ==
+          R"({"bug": "R7", "until": "2028-01-08", "issue": "", "scenario": "s", )"
+          R"("symptoms": ["R25", "R7"], "consequences": ["R4"]})");
+}
+
+TEST_CASE("triage: a consequence of a known bug may come first, but only rarely", "[summary]") {
+    Background const known = knowing(summary_of(failing({{30, {"R7", "LOST_ACKED"}}})));
+
+    CHECK_FALSE(summary_of(failing({{30, {"R7"}}, {3, {"LOST_ACKED"}}}), known).is_red());
+    CHECK(summary_of(failing({{30, {"R7"}}, {4, {"LOST_ACKED"}}}), known).is_red());
+    CHECK(summary_of(failing({{1, {"LOST_ACKED"}}}), known).is_red());
+    CHECK(summary_of(failing({{30, {"R7"}}, {1, {"R9"}}}), known).is_red());
 }
 
 TEST_CASE("comparison: bugs are new, ongoing or no longer seen", "[summary]") {
