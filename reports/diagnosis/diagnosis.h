@@ -90,7 +90,7 @@ struct Diagnosis {
     bool bystanders = false;
     /// What the broker was doing when the rule broke: see circumstances().
     std::string circumstances;
-    std::string lanes;  // the text of lanes_before_failure()
+    std::string last_changes;  // the text of changes_before_failure()
     /// The broker's probable mistake as "NAME: description"; empty if the analysis after the run
     /// found none.
     std::string mechanism;

@@ -181,7 +181,10 @@ void copies_text(std::string& text, const Timeline& timeline, const Ladder& ladd
 std::string change_words(const Timeline& timeline, const Moment& moment) {
     switch (moment.change) {
         case Change::phase:
-            return fmt::format("the {} phase begins", moment.text);
+            return moment.text == "heal"    ? "all faults end, and the cluster has time to recover"
+                   : moment.text == "drain" ? "the time to recover is over"
+                   : moment.text == "run"   ? "the workload begins"
+                                            : fmt::format("the {} phase begins", moment.text);
         case Change::started:
             return "starts";
         case Change::start_failed:
@@ -209,23 +212,26 @@ std::string change_words(const Timeline& timeline, const Moment& moment) {
             return "";
         case Change::fault_began: {
             const Fault& fault = timeline.faults[moment.fault];
-            return fmt::format("FAULT {} ({}) begins{}", fault.id, fault.kind,
-                               fault.effective ? "" : ", without effect");
+            return fmt::format("fault {} begins{} ({})", fault.kind,
+                               fault.effective ? "" : " without effect", fault.meaning);
         }
         case Change::fault_ended:
-            return fmt::format("FAULT {} ends", timeline.faults[moment.fault].id);
+            return fmt::format("fault {} ends", timeline.faults[moment.fault].kind);
         case Change::violation:
             return "VIOLATED " + moment.text;
     }
     return "";
 }
 
+bool is_told(const Moment& moment) {
+    return moment.change != Change::committed && moment.change != Change::opened;
+}
+
 void around_text(std::string& text, const Timeline& timeline, std::uint64_t from,
                  std::uint64_t to) {
     std::vector<const Moment*> shown;
     for (const Moment& moment : timeline.moments) {
-        if (moment.event >= from && moment.event <= to && moment.change != Change::committed &&
-            moment.change != Change::opened) {
+        if (moment.event >= from && moment.event <= to && is_told(moment)) {
             shown.push_back(&moment);
         }
     }
@@ -400,6 +406,26 @@ std::vector<Story> stories_of(const Timeline& timeline, const std::vector<std::u
 }
 
 }  // namespace
+
+std::string changes_before_failure(const Timeline& timeline) {
+    constexpr std::size_t rows_max = 4;
+    auto const broken = std::ranges::find(timeline.moments, Change::violation, &Moment::change);
+    if (broken == timeline.moments.end()) {
+        return "";
+    }
+    std::string text;
+    std::size_t rows = 0;
+    for (auto at = std::make_reverse_iterator(broken + 1);
+         at != timeline.moments.rend() && rows < rows_max; ++at) {
+        if (is_told(*at)) {
+            std::string const words = change_words(timeline, *at);
+            text.insert(0, fmt::format("{:>14}  {:<3} {}\n", seconds_text(at->time_ns),
+                                       at->node == 0 ? "" : fmt::format("n{}", at->node),
+                                       rows++ == 0 ? words.substr(0, words.find(':')) : words));
+        }
+    }
+    return "the last changes before the failure:\n" + text;
+}
 
 std::string explain_text(const Timeline& timeline, const Diagnosis& diagnosis) {
     std::string text = fmt::format("signature {}\n", diagnosis.signature);

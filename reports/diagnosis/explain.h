@@ -15,6 +15,10 @@ namespace brokersim::reports {
 /// than once, prints the ladder of each copy and the first station at which they diverge.
 std::string ladder_text(const Timeline& timeline, std::uint32_t message);
 
+/// The last few changes up to the first violated rule, without the violation's details. Empty if no
+/// rule was violated.
+std::string changes_before_failure(const Timeline& timeline);
+
 /// The whole explanation of a failure: its cause, the stations of at most three affected messages,
 /// and what happened around them.
 std::string explain_text(const Timeline& timeline, const Diagnosis& diagnosis);

@@ -12,8 +12,6 @@
 namespace brokersim::reports {
 namespace {
 
-constexpr std::string_view violated_word = "VIOLATED ";
-
 struct Lane {
     bool up = false;
     bool serving = false;
@@ -162,7 +160,7 @@ private:
                 lane.begin(false);
                 lane.paused = 0;
                 constexpr std::string_view notes[] = {"process dies", "power lost", "stopped",
-                                                      "broke"};
+                                                      "stops after an error"};
                 mark = moment.change == Change::stopped ? "dn" : "!";
                 note = notes[static_cast<std::size_t>(moment.change) -
                              static_cast<std::size_t>(Change::crashed)];
@@ -198,7 +196,7 @@ private:
                 break;
             case Change::violation:
                 mark = "X";
-                note = std::string{violated_word} + moment.text;
+                note = "VIOLATED " + moment.text;
                 break;
         }
         if (filter_.only_messages || !wanted(moment.event, moment.node)) {
@@ -238,21 +236,6 @@ private:
 
 std::string lanes_text(const Timeline& timeline, const LaneFilter& filter) {
     return Lanes{timeline, filter}.text();
-}
-
-std::string lanes_before_failure(const Timeline& timeline) {
-    constexpr std::size_t rows_max = 4;
-    std::string const all = lanes_text(timeline, LaneFilter{});
-    std::size_t const mark = all.find(violated_word);
-    if (mark == std::string::npos) {
-        return "";
-    }
-    std::size_t const heading = all.find('\n');
-    std::size_t begin = mark;
-    for (std::size_t rows = 0; rows < rows_max && begin > heading; ++rows) {
-        begin = all.rfind('\n', begin - 1);
-    }
-    return all.substr(0, heading) + all.substr(begin, all.find(':', mark) - begin) + "\n";
 }
 
 }  // namespace brokersim::reports

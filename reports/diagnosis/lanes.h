@@ -27,8 +27,4 @@ struct LaneFilter {
 
 std::string lanes_text(const Timeline& timeline, const LaneFilter& filter);
 
-/// The heading and the last few lines up to the first violated rule, without the violation's
-/// details. Empty if no rule was violated.
-std::string lanes_before_failure(const Timeline& timeline);
-
 }  // namespace brokersim::reports

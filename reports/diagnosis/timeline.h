@@ -125,6 +125,7 @@ struct Fault {
     std::vector<std::uint32_t> cut_off;
     /// The brokers that were hit, as "n1,n3": `nodes`, or those that the fault chose later.
     std::string target;
+    std::string_view meaning = {};  // of its kind; a literal
 };
 
 /// The type of a network message.

@@ -54,16 +54,13 @@ void write_harm(Document& document, const SummaryBug& bug) {
 }
 
 void write_frequency(Document& document, const Summary& summary, const SummaryBug& bug) {
-    std::string const scenario = bug.usual_scenario();
-    const BugRate& usual = bug.record.rates.at(scenario);
-    add_fact(
-        document, "How often:",
-        {fmt::format("{} of {} failed{} the scenario ", bug.runs, count_of(summary.seeds, "run"),
-                     bug.record.rates.size() == 1 ? ", all in" : "; most in"),
-         {Style::code, scenario},
-         bug.record.rates.size() == 1 && usual.runs == summary.seeds
-             ? "."
-             : fmt::format(" ({} of its {}).", usual.failed, usual.runs)});
+    std::string const scenario = bug.example().scenario;
+    const BugRate& rate = bug.record.rates.at(scenario);
+    add_fact(document, "How often:",
+             {fmt::format("{} of {} failed; {} of the {} of the scenario ", bug.runs,
+                          count_of(summary.seeds, "run"), rate.failed, rate.runs),
+              {Style::code, scenario},
+              "."});
 }
 
 std::string since_sentence(const Summary& summary, const SummaryBug& bug) {
@@ -77,21 +74,31 @@ std::string since_sentence(const Summary& summary, const SummaryBug& bug) {
                                ? "; not seen with " + stamp_words(*record.not_seen_in)
                                : ", the first campaign that was compared");
     }
-    double const expected = failures_expected(record.rates);
     std::size_t const commits = summary.comparison->commits.size();
     std::string const before = fmt::format("The previous campaign ({}) did not see it",
                                            stamp_words(summary.comparison->previous));
     if (chance_of_coincidence(record.rates) >= coincidence_max) {
-        return fmt::format(
-            "this campaign. {}, but would have met it only about {:.1f} times, so it may be older.",
-            before, expected);
+        return fmt::format("this campaign. {}, but the bug is so rare that it may be older.",
+                           before);
     }
-    return fmt::format(
-        "this campaign. {}, and would have met it about {:.0f} times{}.", before, expected,
+    std::string const suspects =
         commits == 0 ? ""
         : commits == 1
-            ? ", so suspect the one commit since then: " + summary.comparison->commits.front()
-            : fmt::format(", so suspect the {} commits since then", commits));
+            ? " Suspect the one commit since then: " + summary.comparison->commits.front() + "."
+            : fmt::format(" Suspect the {} commits since then.", commits);
+    return fmt::format(
+        "this campaign. {}; at today's rate, about {:.0f} of its runs would have failed.{}{}",
+        before, failures_expected(record.rates), suspects,
+        summary.manifest.dirty ? " The local changes may be the cause, too." : "");
+}
+
+/// A more frequent bug that also shows in runs of this one; nullptr if there is none.
+const SummaryBug* related_bug(const Summary& summary, const SummaryBug& bug) {
+    auto const found = std::ranges::find_if(summary.bugs, [&](const SummaryBug& other) {
+        return other.runs > bug.runs &&
+               std::ranges::count(bug.record.marks.consequences, other.name()) > 0;
+    });
+    return found == summary.bugs.end() ? nullptr : &*found;
 }
 
 /// The command that lets git find the commit; empty without two commits to search between.
@@ -153,6 +160,10 @@ void write_body(Document& document, const Summary& summary, const SummaryBug& bu
     write_harm(document, bug);
     write_frequency(document, summary, bug);
     add_fact(document, "Since:", {since_sentence(summary, bug)});
+    if (const SummaryBug* const related = related_bug(summary, bug)) {
+        add_fact(document, "Perhaps the same bug as:",
+                 {capitalised(related->record.title) + ". Some runs show both."});
+    }
     if (const std::string& note = bug.findings.front().note; !note.empty()) {
         add_fact(document, bug.is_tolerated() ? "Tolerated:" : "Was tolerated:", {note});
     }

@@ -454,8 +454,10 @@ std::string verdict_text(const RunResult& result) {
     }
     if (result.judged && result.verdict != RunVerdict::void_run) {
         broker::append_text(text, "  {}\n", headline_of(result));
+        bool const is_about_brokers = result.verdict == RunVerdict::fail &&
+                                      !result.diagnosis.group && result.judgement.anomalies.empty();
         for (const reports::GroupAccount& group : result.judgement.groups) {
-            broker::append_text(text, "  group {}\n", reports::account_text(group));
+            text += is_about_brokers ? "" : "  group " + reports::account_text(group) + "\n";
         }
     }
     if (result.verdict == RunVerdict::pass) {
@@ -507,7 +509,7 @@ std::string verdict_text(const RunResult& result) {
 }
 
 std::string failure_text(const RunResult& result) {
-    return result.diagnosis.lanes + verdict_text(result);
+    return result.diagnosis.last_changes + verdict_text(result);
 }
 
 std::string closing_block(const RunResult& result, const std::string& path,

@@ -3,7 +3,6 @@
 
 #include "faults/mutant_table.h"
 #include "reports/diagnosis/explain.h"
-#include "reports/diagnosis/lanes.h"
 #include "reports/judge/check.h"
 #include "sim/run/needed_faults.h"
 #include "sim/run/play.h"
@@ -299,7 +298,7 @@ void diagnose(const Scenario& scenario, std::uint64_t seed, const RunOptions& op
         set_needed_faults(scenario, options, timeline, result);
     }
     mark_anomaly(result, timeline);
-    result.diagnosis.lanes = reports::lanes_before_failure(timeline);
+    result.diagnosis.last_changes = reports::changes_before_failure(timeline);
 }
 
 }  // namespace brokersim

@@ -1,7 +1,6 @@
 // Minimises the plan, and describes the faults that remain.
 #include "sim/run/needed_faults.h"
 
-#include "faults/kinds.h"
 #include "sim/run/ddmin.h"
 
 #include <fmt/core.h>
@@ -14,13 +13,13 @@ namespace {
 /// About two seconds of processor time.
 constexpr std::uint64_t search_events_max = 1'500'000;
 
-std::string fault_sentence(const reports::Fault& fault, FaultKind kind) {
+std::string fault_sentence(const reports::Fault& fault) {
     std::string text = fmt::format("{}{}{} at {}", fault.kind, fault.target.empty() ? "" : " on ",
                                    fault.target, reports::seconds_text(fault.time_ns));
     if (fault.end_ns > fault.time_ns) {
         text += " until " + reports::seconds_text(fault.end_ns);
     }
-    return fmt::format("{} ({})", text, meaning_of(kind));
+    return fmt::format("{} ({})", text, fault.meaning);
 }
 
 }  // namespace
@@ -45,16 +44,16 @@ reports::NeededFaults find_needed_faults(const RunResult& failed, const reports:
     }
     plan = ddmin(std::move(plan), is_spent, holds);
 
-    std::vector<std::pair<const reports::Fault*, FaultKind>> needed;
+    std::vector<const reports::Fault*> needed;
     for (const Element& element : plan) {
         if (const reports::Fault* const fault = story_of(element)) {
-            needed.emplace_back(fault, element.kind);
+            needed.push_back(fault);
         }
     }
-    std::ranges::stable_sort(needed, {}, [](const auto& one) { return one.first->event; });
+    std::ranges::stable_sort(needed, {}, [](const auto& one) { return one->event; });
     reports::NeededFaults found{.planned = failed.plan.size(), .is_minimal = !is_spent()};
-    for (const auto& [fault, kind] : needed) {
-        found.sentences.push_back(fault_sentence(*fault, kind));
+    for (const reports::Fault* const fault : needed) {
+        found.sentences.push_back(fault_sentence(*fault));
         found.last_event = fault->event;
     }
     return found;

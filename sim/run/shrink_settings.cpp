@@ -111,8 +111,12 @@ void fix_distributions(Candidates& candidates) {
 Scenario with_fixed_draws(const Scenario& scenario, std::uint64_t seed) {
     Settings settings{scenario};
     for (const auto& [pointer, values] : draws_of(scenario, seed)) {
-        if (values.size() == 1) {
-            settings.set({pointer, values.front()});
+        Settings more = settings;
+        more.set({pointer, values.front()});
+        // A run lowers some drawn values, such as more in-sync replicas than replicas. A file must
+        // not state those.
+        if (values.size() == 1 && more.scenario()) {
+            settings = std::move(more);
         }
     }
     Scenario fixed = settings.scenario().value_or(scenario);

@@ -431,6 +431,7 @@ void Story::on_fault(std::uint32_t number, const ElementState& element, bool beg
         reports::Fault fault;
         fault.id = element.element.id;
         fault.kind = fault_text(element.element);
+        fault.meaning = meaning_of(element.element.kind);
         fault.group = group_of(element.element.kind);
         for (std::uint32_t const host : element.hosts) {
             fault.nodes.push_back(host + 1);

@@ -439,8 +439,8 @@ def test_planted_bugs_apart(tmp_path):
     assert again.returncode == 1 and "identical" in again.stderr, "and replays"
     assert (full / "report.html").exists(), "the bundle of a finding keeps its report"
     told = (full / "failure.txt").read_text().rstrip("\n")
-    assert "commit/sync/append" in told and told + "  (new, " in done.stderr, \
-        "the campaign ends with the lanes and the verdict of the finding"
+    assert "the last changes" in told and told + "  (new, " in done.stderr, \
+        "the campaign ends with the last changes and the verdict of the finding"
 
 
 def test_hostile_names(tmp_path):

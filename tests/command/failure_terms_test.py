@@ -111,3 +111,11 @@ def test_check_catches_a_misleading_duration(tmp_path, fault, says):
     path.write_text(json.dumps(json.loads(path.read_text()) | {"faults": {"script": script}}))
     done = run("scenario", "check", path)
     assert says in done.stdout + done.stderr
+
+
+@pytest.mark.targets("mutants")
+def test_shrink_names_a_knob_although_the_run_lowered_a_drawn_value(tmp_path):
+    """This seed draws more in-sync replicas than replicas, which no file may state."""
+    done = run("shrink", "focus-swarm@plant=error-mapped-to-success", "--seed",
+               "0x8b1f5810418ded43", "--out", tmp_path / "small.json")
+    assert "setting tuning.broker.request_timeout" in done.stderr and "swarm =" not in done.stderr

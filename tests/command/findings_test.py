@@ -246,7 +246,7 @@ def test_bundle_without_file(tmp_path):
 
 @pytest.mark.targets("mutants")
 def test_last_lines(tmp_path):
-    """Commands end with the marked lanes, the verdict, the cause and a next command."""
+    """Commands end with the last changes, the verdict, the cause and a next command."""
     for scenario, _, line in planted(PLANTED[-1:]):
         one = (scenario, "--seed", line["seed"])
         ending = (r"VIOLATED \w+\nFAIL .*\n(  .*\n)*  because .*\n  mechanism .*\n"

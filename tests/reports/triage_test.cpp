@@ -100,7 +100,7 @@ TEST_CASE("comparison: bugs are new, ongoing or no longer seen", "[summary]") {
     CHECK(second.bugs[0].name() == "R13");
     CHECK(second.bugs[1].record.first_seen.commit == "aaaaaaaa");
     CHECK_THAT(summary_markdown(second),
-               Contains("1 new bug and 1 ongoing bug") && Contains("met it about 20 times") &&
+               Contains("1 new bug and 1 ongoing bug") && Contains("about 20 of its runs") &&
                    Contains("probably fixed: at its former rate, about 20 runs") &&
                    Contains("That proves little"));
     std::vector<std::string> marks;
@@ -125,7 +125,7 @@ TEST_CASE("comparison: a rare bug that skips a night is not new when it returns"
 
 TEST_CASE("comparison: a rare new bug may be older than the last commits", "[summary]") {
     CHECK_THAT(summary_markdown(summary_of(failing({{2, {"R7"}}}), after(summary_of({})))),
-               Contains("so it may be older"));
+               Contains("so rare that it may be older"));
 }
 
 TEST_CASE("comparison: a probe is reached less only beyond chance", "[summary]") {

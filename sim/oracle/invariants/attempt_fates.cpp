@@ -74,8 +74,8 @@ void AttemptFates::on_answer(std::uint32_t node, const RequestTag& tag, KafkaErr
                            .add_if(success && (is(Fate::unknown) || is(Fate::not_appended)),
                                    Mechanism::failure_answered_as_success));
         violations_.add(success ? "B14.success" : "B14.refusal", node, [&] {
-            return fmt::format("n{} answered an attempt with {}; {} its fate is {}", node,
-                               broker::protocol::name_of(error),
+            return fmt::format("n{} answered a produce request with {}; {} its fate is {}", node,
+                               success ? "success" : broker::protocol::name_of(error),
                                attempt.accepted ? "it had appended the batch, and" : "to it,",
                                attempt.told ? name_of_fate(attempt.fate) : "not settled");
         });

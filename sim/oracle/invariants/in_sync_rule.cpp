@@ -264,17 +264,20 @@ void InSyncRule::check_named(std::uint32_t node, const RequestTag& tag,
         // the request arrived.
         bool is_voter = false;
         bool is_in_sync = false;
+        Time out_since;
         for (const Member& voter : voters) {
             std::optional<Time> const since = row_of(leadership.followers, voter).out_since;
             bool const is_it = static_cast<std::int32_t>(voter.id.value()) == id;
             is_voter = is_voter || is_it;
             is_in_sync = is_in_sync || (is_it && (!since || *since >= tag.arrived_at));
+            out_since = is_it ? since.value_or(out_since) : out_since;
         }
         if (is_voter && !is_in_sync) {
             violations_.add("B19.named", node, [&] {
                 return fmt::format(
-                    "n{} leads {} and names n{} as in sync, which has long lacked entries", node,
-                    topics_.label(leader.partition()), id);
+                    "n{} leads {} and names n{} as in sync, whose lag passed the limit {} ms ago",
+                    node, topics_.label(leader.partition()), id,
+                    (violations_.now() - out_since).nanoseconds() / 1'000'000);
             });
         }
     }

@@ -92,7 +92,7 @@ namespace brokersim {
     X(compaction_passes_limit, "a broker compacts further than Raft allows it to")                 \
     X(snapshot_replaced, "Raft lets a leader replace a snapshot that is being sent")               \
     X(tail_compacted, "Raft lets a leader compact the entries behind a sent snapshot")             \
-    X(damage_met_again, "a broker stops at damage after each start, and no recovery finds it")     \
+    X(damage_met_again, "a broker stops again and again at damage that its starts overlook")       \
     X(lost_disk_stays_member, "the members still name a disk that was replaced")                   \
     X(follower_not_repaired, "a leader hears a follower that lacks entries, and never repairs it") \
     /* Producers and consumers */                                                                  \
@@ -100,7 +100,7 @@ namespace brokersim {
     X(retry_acked_early, "a leader acknowledges a retry before its original is committed")         \
     X(ack_before_copies, "a leader acknowledges a batch before enough replicas store it")          \
     X(success_before_commit, "a broker answers acks=all with success after its own append")        \
-    X(failure_answered_as_success, "a broker answers with success what it has given up")           \
+    X(failure_answered_as_success, "a broker reports success for a batch that it has given up")    \
     X(appended_again_at_stop, "a broker that stops appends batches a second time")                 \
     X(appended_again, "a leader appends a batch a second time")                                    \
     X(producer_clock_ahead, "the clock that expires producers is ahead of the log's marks")        \
