@@ -16,7 +16,7 @@ from command_pages import commands_page, exit_codes_page  # noqa: E402
 from failing_run import failing_run  # noqa: E402
 from help_text import read_help  # noqa: E402
 from scenario_pages import (  # noqa: E402
-    events_page, faults_page, keys_page, knobs_page, read_tables, with_rule_sentences)
+    events_page, faults_page, keys_page, knobs_page, read_tables, with_rules)
 
 COMMAND = "cmake --build --preset release --target docs"
 NOTICE = f"<!-- Generated from the code. To update: {COMMAND} -->"
@@ -32,7 +32,7 @@ def reference_pages(build: pathlib.Path) -> dict[str, str]:
     rules = "docs/reference/rules.md"
     return {f"docs/reference/{name}.md": "\n\n".join([NOTICE, *paragraphs]) + "\n"
             for name, paragraphs in pages.items()} | {
-                rules: with_rule_sentences((ROOT / rules).read_text(), tables)}
+                rules: with_rules((ROOT / rules).read_text(), tables)}
 
 
 def picture(build: pathlib.Path) -> dict[str, str]:

@@ -1,4 +1,4 @@
-"""scenario-keys.md, knobs.md, faults.md, events.md and the rules' sentences, from tables.cpp."""
+"""scenario-keys.md, knobs.md, faults.md, events.md and the tables of rules.md, from tables.cpp."""
 
 import json
 import pathlib
@@ -206,11 +206,22 @@ def events_page(tables: Tables) -> Iterator[str]:
                     ([f"`{row['name']}`", prose(row["text"])] for row in tables[name]))
 
 
-def with_rule_sentences(page: str, tables: Tables) -> str:
-    """The page, whose tables have a row for each rule, with the sentences that failures print."""
-    for rule in tables["rules"]:
-        row = re.search(rf"^(?:\| \d+ )?\| \[?{rule['id']}(?:\]\S*)? \| ([^|]*) \|", page, re.M)
+def with_rules(page: str, tables: Tables) -> str:
+    """The page with its four tables of rules, and with the sentences of the other ids."""
+    def linked(rule: str) -> str:
+        return link_to(rule) if f"\n### {rule}\n" in page else rule
+
+    for letter in "RBGL":
+        rules = table(["id", "class", "what must hold", "source"],
+                      ([linked(rule["id"]), rule["class"], rule["sentence"], rule["source"]]
+                       for rule in tables["rules"] if rule["class"] and rule["id"][0] == letter))
+        old = re.search(rf"^\| id \|.*\n\|-.*\n\| \[?{letter}1\b.*(\n\|.*)*", page, re.M)
+        if old is None:
+            raise ValueError(f"rules.md has no table that begins with {letter}1")
+        page = page.replace(old[0], rules)
+    for code in (rule for rule in tables["rules"] if not rule["class"]):
+        row = re.search(rf"^(?:\| \d+ )?\| {code['id']} \| ([^|]*) \|", page, re.M)
         if row is None:
-            raise ValueError(f"rules.md has no row for {rule['id']}")
-        page = page[:row.start(1)] + rule["sentence"] + page[row.end(1):]
+            raise ValueError(f"rules.md has no row for {code['id']}")
+        page = page[:row.start(1)] + code["sentence"] + page[row.end(1):]
     return page

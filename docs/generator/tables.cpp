@@ -128,7 +128,10 @@ json all_tables() {
             {{"name", row.name}, {"text", row.text}, {"ids", row.ids}, {"liveness", row.liveness}});
     }
     for (const reports::RuleRow& row : reports::rule_table()) {
-        tables["rules"].push_back({{"id", row.id}, {"sentence", row.sentence}});
+        tables["rules"].push_back({{"id", row.id},
+                                   {"sentence", row.sentence},
+                                   {"class", row.kind},
+                                   {"source", row.source}});
     }
     for (std::string_view const name : world_events()) {
         tables["events"].push_back({{"name", name}, {"text", meaning_of_event(name)}});

@@ -12,6 +12,8 @@ struct RuleRow {
     /// For a rule such as R7, the promise. For a code such as LOST_ACKED or CHECK, the breach.
     /// Backticks mark the names of settings.
     std::string_view sentence;
+    std::string_view kind = {};    // its class in rule_table.h; empty for a code
+    std::string_view source = {};  // likewise
 };
 std::span<const RuleRow> rule_table();
 

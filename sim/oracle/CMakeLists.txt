@@ -4,7 +4,7 @@ brokersim_library(brokersim_oracle brokersim::oracle SIM_HEADERS
         invariants/beliefs.cpp invariants/cluster_log.cpp invariants/commit_rules.cpp
         invariants/confirmations.cpp invariants/election_rules.cpp invariants/handovers.cpp
         invariants/heartbeats.cpp invariants/in_sync_rule.cpp invariants/lagging_followers.cpp
-        invariants/leader_checks.cpp invariants/long_polls.cpp invariants/membership_rules.cpp
+        event_stream.cpp invariants/long_polls.cpp invariants/membership_rules.cpp
         invariants/message_rules.cpp invariants/produce_answers.cpp invariants/produce_waits.cpp
         invariants/producer_expiry.cpp invariants/producer_order.cpp invariants/quorum_contact.cpp
         invariants/raft_invariants.cpp invariants/repeated_appends.cpp
@@ -16,7 +16,7 @@ brokersim_library(brokersim_oracle brokersim::oracle SIM_HEADERS
             groups/group_call.cpp groups/group_checks.cpp groups/group_view.cpp
             groups/rebalance_rules.cpp groups/resumed_groups.cpp groups/rewrite_rule.cpp
             invariants/admin_answers.cpp invariants/newest_move.cpp
-            invariants/partition_window.cpp
+            invariants/metadata_answers.cpp invariants/partition_window.cpp
             invariants/compaction_backlog.cpp invariants/entry_rules.cpp invariants/fetch_limits.cpp
             invariants/idle_tails.cpp invariants/incoming_snapshots.cpp
             invariants/leader_lineage.cpp invariants/leader_returns.cpp invariants/move_targets.cpp
@@ -27,3 +27,10 @@ brokersim_library(brokersim_oracle brokersim::oracle SIM_HEADERS
             post_mortem/recovery.cpp post_mortem/standstill.cpp post_mortem/step.cpp
             post_mortem/storage.cpp post_mortem/symptoms.cpp post_mortem/wrong_answer.cpp
     LINK brokersim::clients)
+
+# The table of rules names checkers by their classes, so event_stream.cpp includes every header.
+file(GLOB checkers RELATIVE ${PROJECT_SOURCE_DIR} CONFIGURE_DEPENDS invariants/*.h)
+list(TRANSFORM checkers REPLACE ".+" "#include \"\\0\"\n")
+string(JOIN "" includes ${checkers})
+file(CONFIGURE OUTPUT checker_headers.inc CONTENT "${includes}")
+target_include_directories(brokersim_oracle PRIVATE ${CMAKE_CURRENT_BINARY_DIR})

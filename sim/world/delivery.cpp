@@ -307,8 +307,8 @@ void Delivery::deliver(Host& host, std::uint32_t connection, const FrameInFlight
         deliver_to_coordinator(host, connection, *tag, payload);
         return;
     }
-    if (HeldRequests* const held = checks_.held(); held != nullptr && tag != nullptr) {
-        held->on_arrival(host.number, connection, *tag);
+    if (tag != nullptr) {
+        checks_.on_arrival({host.number, connection, *tag});
     }
     std::uint64_t const proposed = proposals_of(host);
     steps_.step(host, broker::RequestReceived{id_of(connection), payload});

@@ -1,7 +1,6 @@
 // Routes each event to its rules, and checks for endless elections and snapshots (L5).
 #include "sim/world/run_checks.h"
 
-#include "broker_core/server/blocking_disk.h"
 #include "sim/oracle/post_mortem/wrong_answer.h"
 
 #include <fmt/core.h>
@@ -13,11 +12,6 @@ namespace brokersim {
 using broker::PartitionId;
 
 namespace {
-
-/// Whether a leader has no more duties, because its broker is exiting or deleting the partition.
-bool is_off_duty(broker::NodeState state, const broker::Replica& replica) {
-    return state == broker::NodeState::syncing || replica.deleted();
-}
 
 void check_elections(Violations& violations, const RaftInvariants& raft,
                      const broker::Topics& topics, Time now, const RunConfig& config) {
@@ -79,15 +73,10 @@ RunChecks::RunChecks(const RunConfig& config, const broker::Topics& topics,
               config.tuning.wal.durability, truth_},
       logs_{topics},
       raft_{{topics, truth_, losses_, logs_, violations_}, config.tuning},
-      beliefs_{{topics, truth_, losses_, logs_, violations_},
-               config.tuning.raft.commit_before_own_sync},
-      returns_{{topics, truth_, losses_, logs_, violations_}, config.tuning},
-      successors_{Evidence{topics, truth_, losses_, logs_, violations_}},
-      tails_{{topics, truth_, losses_, logs_, violations_}, config.tuning},
-      leaders_{{topics, truth_, losses_, logs_, violations_}, config.tuning},
+      stream_{
+          {topics, truth_, losses_, logs_, violations_, nullptr, &network}, config.tuning, raft_},
       sends_{{topics, truth_, losses_, logs_, violations_, &recorder.times()}, config.tuning},
       owed_{network, topics, violations_},
-      held_{{topics, truth_, losses_, logs_, violations_}, network, config.tuning},
       records_{config, topics, losses_, logs_, recorder} {
     if (enabled_ && std::ranges::any_of(config.plan, sends_requests)) {
         Evidence const evidence = evidence_of(*this, topics);
@@ -114,12 +103,7 @@ void RunChecks::on_clean_stop(std::uint32_t node) {
 void RunChecks::on_down(std::uint32_t node) {
     raft_.on_down(node);
     sends_.on_down(node);
-    beliefs_.on_down(node);
-    returns_.on_down(node);
-    successors_.on_down(node);
-    tails_.on_down(node);
-    leaders_.on_down(node);
-    held_.on_down(node);
+    stream_.on_down(node);
     if (admin_) {
         admin_->moves.on_down(node);
     }
@@ -134,22 +118,15 @@ void RunChecks::on_disk(std::uint32_t node, PartitionId partition) {
     }
 }
 
-[[gnu::flatten]] void RunChecks::on_step(std::uint32_t node, const broker::Node& state,
-                                         const Step& step) {
+void RunChecks::on_step(std::uint32_t node, const broker::Node& state, const BrokerStep& step) {
     clock_ = step.clock;
     if (!enabled_) {
         return;
     }
-    leaders_.begin_step(node, state);
-    if (step.late_deadline < clock_.monotonic) {
-        leaders_.on_overdue_timer(node, clock_.monotonic - step.late_deadline);
-    }
     if (!state.facts().empty()) {
         sends_.on_facts(node, state.facts());
-        leaders_.before_facts(node, state);
-        raft_.on_step(node, state, step.clock.wall, step.damage_met);
-        leaders_.on_facts(node, state, step.event, raft_.members(), step.clock.monotonic);
     }
+    stream_.on_step(node, state, step);
     if (admin_) {
         admin_->moves.on_step(node, state, step.event, step.clock,
                               step.began_in == broker::NodeState::running);
@@ -157,72 +134,22 @@ void RunChecks::on_disk(std::uint32_t node, PartitionId partition) {
     if (groups_) {
         groups_->on_step(node, state, step.event, step.clock.monotonic);
     }
-    // This includes the last step of a process, whose messages are still sent.
-    if (const auto* const datagram = std::get_if<broker::DatagramReceived>(&step.event)) {
-        leaders_.on_heard(node, *datagram, step.clock.monotonic);
+}
+
+void RunChecks::on_step_over(std::uint32_t node, const broker::Node& state,
+                             const broker::Event& event) {
+    if (!enabled_ || state.over()) {
+        return;
     }
-    if (!state.over()) {
-        check_beliefs(node, state, step);
-        for (PartitionId const partition : state.stepped()) {
-            check_stepped(node, state, partition, step.event);
-        }
-        returns_.on_step(node, state, step.clock.monotonic);
+    stream_.on_step_over(node, state, event);
+    if (admin_) {
+        admin_->moves.on_step_over(node, state);
     }
 }
 
-void RunChecks::check_beliefs(std::uint32_t node, const broker::Node& state, const Step& step) {
-    const broker::Event& event = step.event;
-    auto const look_at = [&](PartitionId partition) {
-        if (const broker::Replica* const replica = state.replica(partition)) {
-            beliefs_.on_step(node, *replica);
-        }
-    };
-    if (const auto* const datagram = std::get_if<broker::DatagramReceived>(&event)) {
-        std::optional<PartitionId> const partition = datagram_partition(datagram->bytes);
-        const broker::Replica* const replica = partition ? state.replica(*partition) : nullptr;
-        if (replica != nullptr) {
-            beliefs_.on_step(node, *replica);
-        }
-        // A deleted replica gets input until its removal begins, which a stopping broker postpones.
-        if (replica != nullptr && step.began_in != broker::NodeState::syncing &&
-            std::ranges::count(state.stepped(), *partition) > 0) {
-            if (replica->leads()) {
-                leaders_.on_delivered(node, *replica, datagram->bytes, clock_.monotonic);
-            } else if (replica->serving() && !replica->deleted()) {
-                leaders_.on_delivered_to_follower(node, *replica, datagram->bytes,
-                                                  clock_.monotonic);
-            }
-        }
-    } else if (const auto* const done = std::get_if<broker::DiskDone>(&event);
-               done != nullptr &&
-               broker::partition_of(done->op) != broker::server::whole_directory) {
-        look_at(broker::partition_of(done->op));
-    } else if (!std::holds_alternative<broker::RequestReceived>(event)) {
-        for (PartitionId const partition : state.stepped()) {
-            look_at(partition);
-        }
-    }
-}
-
-void RunChecks::check_stepped(std::uint32_t node, const broker::Node& state, PartitionId partition,
-                              const broker::Event& event) {
-    const broker::Replica* const replica = state.replica(partition);
-    if (replica != nullptr && replica->leads()) {
-        if (!is_off_duty(state.state(), *replica)) {
-            // Check the leader after every step, since its timers may fire in a step of any kind.
-            leaders_.on_leader_step(node, *replica);
-            if (std::holds_alternative<broker::DeadlineReached>(event)) {
-                leaders_.on_leader_timer(node, *replica, clock_.monotonic);
-            }
-        }
-        successors_.on_step(node, state, *replica);
-    }
-    tails_.on_step(node, partition, replica, clock_.monotonic);
-}
-
-void RunChecks::on_datagram(std::uint32_t node, broker::BrokerId to, ByteSpan datagram) {
+void RunChecks::on_datagram(std::uint32_t node, ByteSpan datagram) {
     if (enabled_) {
-        leaders_.on_datagram(node, to, datagram, clock_.monotonic);
+        stream_.on_datagram(node, datagram);
     }
     if (admin_) {
         admin_->moves.on_datagram(node, datagram);
@@ -239,9 +166,8 @@ RunChecks::Answer RunChecks::on_response(Time now, std::uint32_t node, RequestTa
     std::size_t const violated = violations_.list().size();
     Answer answer;
     answer.epoch = sends_.on_response(node, tag, payload, state);
-    leaders_.on_answer(node, tag, payload, state, clock_.monotonic);
+    stream_.on_response(node, state, tag, payload, sends_.last_response());
     answer.stored = static_cast<std::uint32_t>(sends_.successes() - successes);
-    held_.on_response(node, state, tag, sends_.last_response(), clock_.monotonic);
     violations_.add_exhibits(violated, [&](const Violation& violation) {
         return exhibit_of(evidence_of(*this, topics_),
                           {node, tag, payload, violation.text, state, clock_.monotonic});

@@ -7,17 +7,12 @@
 #pragma once
 
 #include "sim/oracle/disk_truth.h"
+#include "sim/oracle/event_stream.h"
 #include "sim/oracle/groups/group_checks.h"
 #include "sim/oracle/invariants/admin_checks.h"
-#include "sim/oracle/invariants/beliefs.h"
-#include "sim/oracle/invariants/held_requests.h"
-#include "sim/oracle/invariants/idle_tails.h"
-#include "sim/oracle/invariants/leader_checks.h"
-#include "sim/oracle/invariants/leader_returns.h"
 #include "sim/oracle/invariants/owed_answers.h"
 #include "sim/oracle/invariants/raft_invariants.h"
 #include "sim/oracle/invariants/send_invariants.h"
-#include "sim/oracle/invariants/successors.h"
 #include "sim/oracle/loss_ledger.h"
 #include "sim/oracle/node_records.h"
 #include "sim/world/intervention.h"
@@ -55,24 +50,22 @@ public:
     void on_down(std::uint32_t node);
     /// A disk operation of the partition completed.
     void on_disk(std::uint32_t node, broker::PartitionId partition);
-    struct Step {
-        const broker::Event& event;
-        broker::Instant clock;    // the node's own clock
-        bool damage_met = false;  // its disk has given this process wrong bytes
-        broker::NodeState began_in = broker::NodeState::running;
-        Time late_deadline = Time::never();  // the deadline of the next timer, if a fault delays it
-    };
     /// The node made a step.
-    void on_step(std::uint32_t node, const broker::Node& state, const Step& step);
+    void on_step(std::uint32_t node, const broker::Node& state, const BrokerStep& step);
+    /// The messages of that step have left.
+    void on_step_over(std::uint32_t node, const broker::Node& state, const broker::Event& event);
 
     void on_request(RequestTag& tag) const { sends_.on_request(tag); }
-    /// The rules about requests that wait at brokers; nullptr if the checks are off.
-    [[nodiscard]] HeldRequests* held() { return enabled_ ? &held_ : nullptr; }
+    void on_arrival(const RequestArrived& arrival) {
+        if (enabled_) {
+            stream_.on_request(arrival);
+        }
+    }
     /// nullptr if the checks are off, or the run has no administrator's client.
     [[nodiscard]] AdminChecks* admin() { return admin_ ? &*admin_ : nullptr; }
     /// nullptr if the checks are off, or the run has no consumer groups.
     [[nodiscard]] GroupChecks* groups() { return groups_.get(); }
-    void on_datagram(std::uint32_t node, broker::BrokerId to, ByteSpan datagram);
+    void on_datagram(std::uint32_t node, ByteSpan datagram);
     struct Answer {
         std::int64_t epoch = -1;   // the broker's term of the first partition; -1: unknown
         std::uint32_t stored = 0;  // the number of batches that the response acknowledges
@@ -100,10 +93,6 @@ public:
     void check_work(Time now, const RunConfig& config, const std::vector<NodeLife>& lives);
 
 private:
-    void check_beliefs(std::uint32_t node, const broker::Node& state, const Step& step);
-    void check_stepped(std::uint32_t node, const broker::Node& state, broker::PartitionId partition,
-                       const broker::Event& event);
-
     const broker::Topics& topics_;
     bool enabled_;
     DiskTruth truth_;
@@ -111,14 +100,9 @@ private:
     ClusterLog logs_;
     Violations violations_;
     RaftInvariants raft_;
-    Beliefs beliefs_;
-    LeaderReturns returns_;
-    Successors successors_;
-    IdleTails tails_;
-    LeaderChecks leaders_;
+    EventStream stream_;
     SendInvariants sends_;
     OwedAnswers owed_;
-    HeldRequests held_;
     NodeRecords records_;
     std::optional<AdminChecks> admin_;
     std::unique_ptr<GroupChecks> groups_;

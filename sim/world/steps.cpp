@@ -189,12 +189,7 @@ void Steps::credit_memory(Host& host) {
     if (!host.network.effects.empty()) {
         release_effects(host);
     }
-    if (HeldRequests* const held = checks_.held(); held != nullptr && !node.over()) {
-        held->on_step_over(host.number, node, done.event, done.clock.monotonic);
-    }
-    if (AdminChecks* const admin = checks_.admin(); admin != nullptr && !node.over()) {
-        admin->moves.on_step_over(host.number, node);
-    }
+    checks_.on_step_over(host.number, node, done.event);
     if (has_news) [[unlikely]] {
         for (const broker::Fact& fact : node.facts()) {
             if (fact.kind == broker::FactKind::deleted && checks_.enabled()) {
@@ -336,7 +331,7 @@ void Steps::release_effects(Host& host) {
 
 [[gnu::always_inline]] inline void Steps::send_datagram(const Host& host, Effect& effect) {
     constexpr std::size_t traced_bytes = 64;
-    checks_.on_datagram(host.number, broker::BrokerId{effect.to + 1}, effect.bytes);
+    checks_.on_datagram(host.number, effect.bytes);
     setting_.trace.fold(
         content_hash(ByteSpan{effect.bytes}.first(std::min(effect.bytes.size(), traced_bytes))));
     if (setting_.trace.observer() != nullptr) {

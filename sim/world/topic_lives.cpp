@@ -1,6 +1,7 @@
 // Tracks the creation and deletion of partitions, and sends admin requests to brokers.
 #include "sim/world/topic_lives.h"
 
+#include "sim/oracle/datagram_partition.h"
 #include "sim/world/client_set.h"
 #include "sim/world/cluster.h"
 #include "sim/world/lost_majority.h"

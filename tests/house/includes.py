@@ -76,12 +76,16 @@ def allow(parent, table, outside):
 allow("reports/", REPORTS, {"files", "broker_core/base"})
 allow("scenarios/src/", SCENARIOS, {"faults", "files", "broker_core/base"})
 ALLOWED["scenarios/src/doc"].add("reports/terms")
+ALLOWED["scenarios/src/format"].add("reports/terms")
 allow("sim/", ROOMS, set(ALLOWED) - {"broker_core/posix"})
 ALLOWED["sim/live"].add("broker_core/posix")  # it starts and watches real processes
 
 # The generator of the reference prints the tables of the scenario format and brokerd's settings.
 ALLOWED["docs"] = {"faults", "scenarios/src/syntax", "scenarios/src/format", "scenarios/src/draw",
                    "broker_core/base", "broker_core/posix", "reports/terms"}
+
+# CMake takes all sources of these folders.
+GLOBBED = ("tests/sim/oracle/",)
 
 # Headers that programs outside include by these names. They forward to where the code is now, and
 # nothing in the project but the test of them uses them.
@@ -116,6 +120,12 @@ def breach_of(path, target):
     return None
 
 
+def is_subscribed(path, rules):
+    """The build includes every checker, but only a row of the table of rules makes it run."""
+    checker = re.search(r"^class (\w+) : Checker", (ROOT / path).read_text(), flags=re.M)
+    return checker is not None and re.search(rf" {checker[1]}[,)]", rules) is not None
+
+
 def check_includes(report):
     included = set()
     for path in files(".h", ".cpp"):
@@ -139,9 +149,10 @@ def check_includes(report):
                 report(where, breach)
     listed = "\n".join((ROOT / path).read_text() for path in files(".txt")
                        if path.endswith("CMakeLists.txt"))
+    rules = (ROOT / "reports/terms/rule_table.h").read_text()
     for path in files(".h"):
-        if path not in included:
+        if path not in included and not is_subscribed(path, rules):
             report(path, "no file includes it")
     for path in files(".cpp"):
-        if path.split("/")[-1] not in listed:
+        if path.split("/")[-1] not in listed and not path.startswith(GLOBBED):
             report(path, "no CMakeLists.txt lists it")

@@ -1,5 +1,7 @@
+file(GLOB oracle_tests RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS oracle/*.cpp)
 brokersim_test(test_sim SIM_HEADERS
-    SOURCES clients/acks_test.cpp clients/metadata_cache_test.cpp clients/fetched_records_test.cpp
+    SOURCES ${oracle_tests}
+            clients/acks_test.cpp clients/metadata_cache_test.cpp clients/fetched_records_test.cpp
             clients/payload_test.cpp devices/directory_test.cpp devices/disk_damage_test.cpp
             devices/disk_errors_test.cpp devices/disk_operations_test.cpp
             devices/disk_profiles_test.cpp devices/link_faults_test.cpp devices/links_test.cpp
@@ -12,26 +14,15 @@ brokersim_test(test_sim SIM_HEADERS
             enumerate/crash_images_test.cpp enumerate/enumeration_test.cpp harness/bundle_test.cpp
             harness/scenario_runs_test.cpp locate/suspicion_test.cpp
             process/temporary_file_test.cpp mutants/mutants_test.cpp
-            oracle/applied_state_test.cpp
-            oracle/beliefs_test.cpp oracle/disk_truth_recovery_test.cpp
-            oracle/disk_truth_test.cpp oracle/leader_returns_test.cpp
-            oracle/loss_ledger_test.cpp oracle/lost_entries_test.cpp oracle/owed_log_test.cpp
-            oracle/replica_files_test.cpp
-            oracle/producer_order_test.cpp oracle/search_from_end_test.cpp
-            oracle/progress_watch_test.cpp oracle/raft_invariants_test.cpp
-            oracle/message_rules_test.cpp oracle/recovered_log_test.cpp oracle/violations_test.cpp
-            oracle/shared_log_test.cpp oracle/shown_records_test.cpp oracle/stall_watch_test.cpp
-            oracle/shutdown_watch_test.cpp
             run/futures_test.cpp run/released_headers_test.cpp run/run_test.cpp
             run/scripted_plan_test.cpp run/shrink_test.cpp run/spilling_test.cpp
             run/story_messages_test.cpp
             world/accounting_test.cpp world/check_place_test.cpp world/core_heal_test.cpp
             clients/batch_compression_test.cpp clients/send_history_test.cpp
             clients/retry_queue_test.cpp
-            command/slab_arena_test.cpp oracle/offset_lookups_test.cpp
-            oracle/admin_rules_test.cpp oracle/group_rules_test.cpp clients/assignors_test.cpp
-            oracle/in_sync_rule_test.cpp oracle/long_polls_test.cpp oracle/produce_waits_test.cpp
-            oracle/watched_cluster.cpp ${PROJECT_SOURCE_DIR}/sim/command/planted.cpp
+            command/slab_arena_test.cpp
+            clients/assignors_test.cpp
+            ${PROJECT_SOURCE_DIR}/sim/command/planted.cpp
     LINK brokersim::command broker::compression)
 target_compile_definitions(test_sim PRIVATE
     BROKERSIM_LIBRARY_DIR="scenarios/library")

@@ -5,7 +5,9 @@
 
 #include <algorithm>
 #include <array>
+#include <string>
 #include <string_view>
+#include <utility>
 
 namespace brokersim {
 namespace {
@@ -16,135 +18,139 @@ constexpr std::string_view restarts =
     "read_error disk_full bit_rot sector_error misdirected_write read_flip misdirected_read "
     "lost_write stale_read stale_image wipe replace start_conflict file_error lost_file cut_file";
 
-const PropertyRow properties[] = {
-    {"no_lost_acks", {"B2"}, false, "", "every acknowledged message can be read"},
-    {"no_duplicates", {"B3", "B4"}, false, "", "no message is stored twice"},
-    {"no_phantoms", {"B4", "B14"}, false, "", "consumers read only messages that were sent"},
-    {"no_reorder", {"B7", "B8"}, false, "", "messages of a producer keep their order"},
-    {"offsets_consistent", {"B5"}, false, "", "an offset always refers to the same record"},
+// The rules of a property name it in reports/terms/rule_table.h.
+const PropertyRow without_rules[] = {
+    {"no_lost_acks", {}, false, "", "every acknowledged message can be read"},
+    {"no_duplicates", {}, false, "", "no message is stored twice"},
+    {"no_phantoms", {}, false, "", "consumers read only messages that were sent"},
+    {"no_reorder", {}, false, "", "messages of a producer keep their order"},
+    {"offsets_consistent", {}, false, "", "an offset always refers to the same record"},
     {"bytes_intact",
-     {"B12", "B16"},
+     {},
      false,
      "",
      "consumers read complete batches, with the bytes that were sent"},
     {"high_watermark_sound",
-     {"B6", "B21", "B22"},
+     {},
      false,
      "",
      "consumers read only committed records, and the high watermark never falls"},
     {"ack_is_durable",
-     {"B1", "B19", "R16"},
+     {},
      false,
      "",
      "an ack is sent only after the syncs that cover the record, on as many brokers as demanded"},
-    {"election_safety",
-     {"R1", "R10", "R11", "R18", "R19", "R26"},
-     false,
-     "",
-     "one leader per term, one vote per term, terms only rise"},
+    {"election_safety", {}, false, "", "one leader per term, one vote per term, terms only rise"},
     {"log_matching",
-     {"R2", "R3", "R14"},
+     {},
      false,
      "",
      "logs with an entry of the same index and term are identical up to it"},
-    {"commit_safety",
-     {"R4", "R5", "R6", "R7", "R8", "R13", "R17"},
-     false,
-     "",
-     "a committed entry stays committed, on every broker"},
+    {"commit_safety", {}, false, "", "a committed entry stays committed, on every broker"},
     {"raft_state_sound",
-     {"R9", "R12", "R15", "R20", "R21", "R23"},
+     {},
      false,
      "",
      "the Raft state of each broker is consistent after every step"},
     {"persist_before_send",
-     {"R16"},
+     {},
      false,
      "",
      "a vote, ack or append reply is sent only after the sync that covers it"},
     {"recovery_sound",
-     {"R22", "R24", "R25"},
+     {},
      false,
      restarts,
      "a restart finds everything the broker confirmed, and nothing that was truncated"},
     {"operations_safe",
-     {"R27", "R28", "R29"},
+     {},
      false,
      "drill",
      "a broker refuses a wrong directory or peer, and a repair loses only what the manual says"},
     {"requests_sound",
-     {"R30", "R31"},
+     {},
      false,
      "request add_voter remove_voter replace_voter joint_change force_leader",
      "the newest accepted reassignment wins, and administrative or wrong requests get the "
      "documented reaction"},
-    {"dedup_sound", {"B9", "B10"}, false, "", "the producer table matches the log"},
+    {"dedup_sound", {}, false, "", "the producer table matches the log"},
     {"retention_sound",
-     {"B11"},
+     {},
      false,
      "",
      "retention and deletion remove only records that they may remove"},
     {"lookups_sound",
-     {"B17"},
+     {},
      false,
      "",
      "ListOffsets returns the right offset, also for a time within a compressed batch"},
     {"polls_answered",
-     {"B18"},
+     {},
      false,
      "",
      "a waiting fetch is answered when a record comes, or when its time is over"},
     {"groups_sound",
-     {"G1", "G2", "G5", "G6"},
+     {},
      false,
      "",
      "a partition has one owner per generation, former members cannot commit, and rebalances have "
      "causes"},
-    {"commits_survive", {"G3"}, false, "", "acknowledged offsets and deletions of groups survive"},
+    {"commits_survive", {}, false, "", "acknowledged offsets and deletions of groups survive"},
     {"clean_shutdown",
-     {"B15"},
+     {},
      false,
      "shutdown rolling_restart",
      "after a graceful stop everything the broker accepted is durable"},
-    {"recovers",
-     {"L1", "L2", "L3"},
-     true,
-     "",
-     "after the faults every partition has a leader and makes progress"},
-    {"all_requests_answered",
-     {"L4", "B13", "B20"},
-     true,
-     "",
-     "every request gets an answer in time"},
+    {"recovers", {}, true, "", "after the faults every partition has a leader and makes progress"},
+    {"all_requests_answered", {}, true, "", "every request gets an answer in time"},
     {"progress_during_faults",
-     {"L5", "L6", "L7", "L9", "L10", "L11"},
+     {},
      true,
      "",
      "during the faults healthy quorums keep committing, followers catch up, leaderships "
      "return to the preferred replicas, and graceful stops end"},
     {"acks_continue",
-     {"L12"},
+     {},
      true,
      "",
      "no partition leaves its producers without an acknowledgement for longer than "
      "expect.max_ack_gap"},
     {"groups_progress",
-     {"G4"},
+     {},
      true,
      "",
      "after the faults every consumer group becomes stable and reads its partitions to the end"},
     {"space_returned",
-     {"L8"},
+     {},
      true,
      "",
      "brokers give back the disk space that they do not use, also on a full disk"},
     {"replicas_identical",
-     {"L3"},
+     {},
      true,
      "",
      "after the faults all replicas of a partition are identical"},
     {"checks_hold", {"CHECK"}, false, "", "no assertion of the broker fails"},
 };
+
+/// Each rule with its properties, which blanks separate.
+constexpr std::pair<std::string_view, std::string_view> rules[] = {
+#define JUDGE_RULE(id, kind, properties, ...) {id, " " properties " "},
+#define RULE(name, id, kind, properties, ...) {id, " " properties " "},
+#include "reports/terms/rule_table.h"
+};
+
+std::vector<PropertyRow> with_rules() {
+    std::vector<PropertyRow> rows{std::begin(without_rules), std::end(without_rules)};
+    for (PropertyRow& row : rows) {
+        for (const auto& [id, properties] : rules) {
+            if (properties.find(" " + std::string{row.name} + " ") != std::string_view::npos) {
+                row.ids.push_back(id);
+            }
+        }
+    }
+    return rows;
+}
 
 constexpr std::array<std::string_view, 29> anomalies = {
     "LOST_ACKED",          "DUPLICATE",        "ABORTED_READ",         "PHANTOM",
@@ -202,7 +208,8 @@ constexpr std::array<std::string_view, 13> notes = {
 }  // namespace
 
 std::span<const PropertyRow> property_table() {
-    return properties;
+    static const std::vector<PropertyRow> rows = with_rules();
+    return rows;
 }
 std::span<const std::string_view> anomaly_codes() {
     return anomalies;
@@ -225,7 +232,7 @@ std::span<const std::string_view> judge_notes() {
 }
 
 bool is_invariant(std::string_view id) {
-    return std::any_of(std::begin(properties), std::end(properties), [&](const PropertyRow& row) {
+    return std::ranges::any_of(property_table(), [&](const PropertyRow& row) {
         return std::find(row.ids.begin(), row.ids.end(), id) != row.ids.end();
     });
 }
@@ -236,7 +243,7 @@ std::optional<std::string_view> threats_of(std::string_view name) {
     if (name == "R22" || name == "R25") {
         return "";
     }
-    for (const PropertyRow& row : properties) {
+    for (const PropertyRow& row : property_table()) {
         if (row.name == name || std::ranges::count(row.ids, name) > 0) {
             return row.threats;
         }
@@ -247,7 +254,7 @@ std::optional<std::string_view> threats_of(std::string_view name) {
 std::vector<std::string_view> ids_of_property(std::string_view name) {
     std::vector<std::string_view> ids;
     bool const group = name == "safety" || name == "liveness";
-    for (const PropertyRow& row : properties) {
+    for (const PropertyRow& row : property_table()) {
         bool const member = name == any_property || (group && row.liveness == (name == "liveness"));
         if (row.name == name || member) {
             ids.insert(ids.end(), row.ids.begin(), row.ids.end());

@@ -12,24 +12,27 @@
 
 namespace brokersim {
 
-class AdmissionLimit {
+class AdmissionLimit : Checker {
 public:
-    AdmissionLimit(Violations& violations, std::uint64_t limit_bytes)
-        : violations_{violations}, allowed_bytes_{limit_bytes} {}
+    AdmissionLimit(const Evidence& evidence, const broker::Tuning& tuning)
+        : Checker{evidence}, allowed_bytes_{tuning.broker.admission_bytes} {}
 
-    /// The node (from 1) has handled a request, and now has `admitted_bytes` in flight.
-    void on_request(std::uint32_t node, std::uint64_t request_bytes, std::uint64_t admitted_bytes) {
-        allowed_bytes_ = std::max(allowed_bytes_, request_bytes);
+    void on(const StepEnded& event) {
+        const auto* const request = std::get_if<broker::RequestReceived>(&event.cause);
+        if (request == nullptr) {
+            return;
+        }
+        std::uint64_t const admitted_bytes = event.broker.admitted_bytes();
+        allowed_bytes_ = std::max<std::uint64_t>(allowed_bytes_, request->frame.size());
         if (admitted_bytes > allowed_bytes_) {
-            violations_.add("L8.admission", node, [this, node, admitted_bytes] {
-                return fmt::format("n{} has {} bytes of batches in flight; it may have {}", node,
-                                   admitted_bytes, allowed_bytes_);
+            violations_.add("L8.admission", event.node, [&] {
+                return fmt::format("n{} has {} bytes of batches in flight; it may have {}",
+                                   event.node, admitted_bytes, allowed_bytes_);
             });
         }
     }
 
 private:
-    Violations& violations_;
     std::uint64_t allowed_bytes_;  // the limit, or the largest request
 };
 

@@ -17,8 +17,9 @@ bool Anchors::may_have_synced(const broker::Member& voter, PartitionId partition
            truth_.term_of(voter, partition) > term;
 }
 
-void Anchors::on_heartbeat_reply(std::uint32_t node, PartitionId partition,
-                                 const broker::raft::Message& reply) {
+void Anchors::on(const ReplyHandled<MessageKind::heartbeat_reply>& event) {
+    const auto& [node, leader, reply, now] = event;
+    PartitionId const partition = leader.partition();
     if (!applies_ || reply.index <= seen_.at(node, partition) || logs_.has_ended(partition)) {
         return;
     }

@@ -14,26 +14,25 @@
 
 namespace brokersim {
 
-/// Nodes are numbered from 1.
 class Anchors : Checker {
 public:
-    Anchors(const Evidence& evidence, broker::Durability durability)
+    Anchors(const Evidence& evidence, const broker::Tuning& tuning)
         : Checker{evidence},
-          applies_{durability != broker::Durability::fsync},
+          applies_{tuning.wal.durability != broker::Durability::fsync},
           members_{topics_},
           seen_{topics_} {}
 
-    void on_leader(std::uint32_t node, const broker::Replica& leader) {
+    void on(const BecameLeader& event) {
+        const auto& [node, leader, now] = event;
         seen_.at(node, leader.partition()) = leader.raft().anchor();
     }
-    void on_leader_step(std::uint32_t node, const broker::Replica& leader) {
+    void on(const LeaderStepped& event) {
+        const auto& [node, leader] = event;
         if (applies_ && leader.raft().anchor() > seen_.at(node, leader.partition())) {
             check(node, leader);
         }
     }
-    /// The leader has handled a reply of its own term.
-    void on_heartbeat_reply(std::uint32_t node, PartitionId partition,
-                            const broker::raft::Message& reply);
+    void on(const ReplyHandled<MessageKind::heartbeat_reply>& event);
 
 private:
     /// Since its reply, a voter may have lost the entry, or replaced it for a later leader.

@@ -17,7 +17,11 @@ AppendBytes::Window& AppendBytes::window_of(PartitionId partition, broker::Broke
                        follower.value() - 1);
 }
 
-void AppendBytes::on_sent(PartitionId partition, const broker::raft::Received& sent) {
+void AppendBytes::on(const PayloadSent& event) {
+    const auto& [partition, sent] = event;
+    if (logs_.has_ended(partition)) {
+        return;
+    }
     const broker::raft::Message& message = sent.message;
     auto const limit = [&](std::uint64_t bytes, std::uint64_t most, const char* where) {
         if (bytes > most) {

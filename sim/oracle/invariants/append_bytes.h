@@ -8,6 +8,7 @@
 #pragma once
 
 #include "broker_core/raft/message.h"
+#include "sim/oracle/datagram_partition.h"
 #include "sim/oracle/invariants/checker.h"
 
 #include <cstdint>
@@ -19,12 +20,12 @@ class AppendBytes : Checker {
 public:
     AppendBytes(const Evidence& evidence, const broker::Tuning& tuning);
 
-    /// An append or a chunk of a snapshot leaves its leader.
-    void on_sent(PartitionId partition, const broker::raft::Received& sent);
-    /// A message of any kind has reached a broker. Its role does not matter: a leader may send
-    /// appends and step down in the same step.
-    void on_heard(PartitionId partition, broker::BrokerId receiver, broker::BrokerId sender) {
-        window_of(partition, receiver, sender).bytes = 0;
+    void on(const PayloadSent& event);
+    /// The receiver's role does not matter: a leader may send appends and step down in one step.
+    void on(const DatagramArrived& event) {
+        if (std::optional<PartitionId> const partition = datagram_partition(event.datagram.bytes)) {
+            window_of(*partition, broker::BrokerId{event.node}, event.datagram.from).bytes = 0;
+        }
     }
 
 private:

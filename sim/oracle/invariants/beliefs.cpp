@@ -26,10 +26,13 @@ constexpr const char* role_names[] = {"a follower", "a pre-candidate", "a candid
 
 }  // namespace
 
-Beliefs::Beliefs(const Evidence& evidence, bool commit_before_own_sync)
-    : Checker{evidence}, commit_before_own_sync_{commit_before_own_sync}, seen_{topics_} {}
+Beliefs::Beliefs(const Evidence& evidence, const broker::Tuning& tuning)
+    : Checker{evidence},
+      commit_before_own_sync_{tuning.raft.commit_before_own_sync},
+      seen_{topics_} {}
 
-[[gnu::flatten]] void Beliefs::on_step(std::uint32_t node, const broker::Replica& replica) {
+[[gnu::flatten]] void Beliefs::on(const ReplicaHadInput& event) {
+    const auto& [node, replica] = event;
     if (!replica.serving() || logs_.has_ended(replica.partition())) {
         return;
     }
@@ -287,8 +290,8 @@ void Beliefs::check_membership(std::uint32_t node, const broker::Replica& replic
     }
 }
 
-void Beliefs::on_down(std::uint32_t node) {
-    seen_.reset(node);
+void Beliefs::on(const ProcessEnded& event) {
+    seen_.reset(event.node);
 }
 
 }  // namespace brokersim

@@ -28,12 +28,10 @@ const char* disorder(const Standing& of);
 
 class Beliefs : Checker {
 public:
-    Beliefs(const Evidence& evidence, bool commit_before_own_sync);
+    Beliefs(const Evidence& evidence, const broker::Tuning& tuning);
 
-    /// The node (from 1) made a step in which this replica took part.
-    void on_step(std::uint32_t node, const broker::Replica& replica);
-    /// The node's memory is gone.
-    void on_down(std::uint32_t node);
+    void on(const ReplicaHadInput& event);
+    void on(const ProcessEnded& event);
 
 private:
     /// After the last step. role: std::variant::index() of raft::Role.

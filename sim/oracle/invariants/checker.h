@@ -4,6 +4,7 @@
 #include "broker_core/broker/node.h"
 #include "sim/clients/record_times.h"
 #include "sim/oracle/disk_truth.h"
+#include "sim/oracle/events.h"
 #include "sim/oracle/invariants/cluster_log.h"
 #include "sim/oracle/invariants/violation.h"
 #include "sim/oracle/loss_ledger.h"
@@ -13,6 +14,8 @@ namespace brokersim {
 using broker::Duration;
 using broker::Time;
 
+class VirtualNetwork;
+
 /// All of it must outlive the checkers.
 struct Evidence {
     const broker::Topics& topics;
@@ -20,10 +23,11 @@ struct Evidence {
     LossLedger& losses;
     ClusterLog& logs;
     Violations& violations;
-    const RecordTimes* times = nullptr;  // nullptr: those of records are unknown
+    const RecordTimes* times = nullptr;       // nullptr: those of records are unknown
+    const VirtualNetwork* network = nullptr;  // required once a request arrives
 };
 
-/// The base of each class that checks rules.
+/// The base of each class that checks rules. events.h says how it subscribes to events.
 class Checker {
 protected:
     explicit Checker(const Evidence& evidence)

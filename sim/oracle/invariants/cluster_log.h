@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <array>
 #include <cstdint>
+#include <map>
 #include <set>
 #include <type_traits>
 #include <utility>
@@ -210,6 +211,17 @@ public:
         auto const next = forced_terms_.upper_bound({partition, after});
         return next != forced_terms_.end() && *next <= std::pair{partition, until};
     }
+    void name_voter(PartitionId partition, const broker::Member& member, LogIndex index) {
+        LogIndex& last = named_voters_[{partition, member}];
+        last = std::max(last, index);
+    }
+    /// The last place at which a configuration in any log named the member a voter, whatever became
+    /// of that entry; 0: none did.
+    [[nodiscard]] LogIndex last_named_voter(PartitionId partition,
+                                            const broker::Member& member) const {
+        auto const at = named_voters_.find({partition, member});
+        return at == named_voters_.end() ? LogIndex{} : at->second;
+    }
     void spill(SpillFile& file) const;
 
 private:
@@ -226,6 +238,7 @@ private:
     std::vector<std::vector<InfoLog>> abandoned_;  // by partition
     std::vector<Term> lineages_;
     std::set<std::pair<PartitionId, Term>> forced_terms_;
+    std::map<std::pair<PartitionId, broker::Member>, LogIndex> named_voters_;
     std::vector<LogIndex> acknowledged_;  // by partition
     std::vector<Ending> endings_;         // by partition
 };

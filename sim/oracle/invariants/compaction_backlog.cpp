@@ -28,7 +28,8 @@ std::uint64_t CompactionBacklog::replaceable(const InfoLog& memory,
     return last.value() - std::min(last, raft.log().start()).value();
 }
 
-void CompactionBacklog::on_log_start(std::uint32_t node, const broker::Replica& replica) {
+void CompactionBacklog::on(const LogStartMoved& event) {
+    const auto& [node, replica] = event;
     PartitionId const partition = replica.partition();
     if (logs_.lineage(partition) != Term{}) {
         return;  // a legal loss may have taken the entries that moved the start

@@ -17,8 +17,7 @@ public:
     CompactionBacklog(const Evidence& evidence, const broker::Tuning& tuning)
         : Checker{evidence}, tuning_{tuning.raft}, backlogs_{topics_} {}
 
-    /// The replica of the node (from 1) has moved its log start in the step that is over.
-    void on_log_start(std::uint32_t node, const broker::Replica& replica);
+    void on(const LogStartMoved& event);
 
 private:
     struct Backlog {

@@ -12,8 +12,8 @@ Confirmations::Confirmations(const Evidence& evidence, const broker::Tuning& tun
       is_on_{tuning.wal.durability == broker::Durability::fsync},
       leaderships_{topics_} {}
 
-void Confirmations::on_append_reply(std::uint32_t node, const broker::Replica& replica,
-                                    const broker::raft::Message& reply) {
+void Confirmations::on(const ReplyHandled<MessageKind::append_reply>& event) {
+    const auto& [node, replica, reply, now] = event;
     if (!is_on_ || replica.records().ending() || losses_.silently_exceeded()) {
         return;
     }

@@ -20,9 +20,7 @@ public:
     /// rule is off.
     Confirmations(const Evidence& evidence, const broker::Tuning& tuning);
 
-    /// The leader `node` (from 1) has handled this reply to one of its appends.
-    void on_append_reply(std::uint32_t node, const broker::Replica& replica,
-                         const broker::raft::Message& reply);
+    void on(const ReplyHandled<MessageKind::append_reply>& event);
 
 private:
     struct Follower {

@@ -10,9 +10,9 @@ namespace brokersim {
 using broker::raft::Leader;
 using broker::raft::Peer;
 
-void Handovers::on_reconfigured(std::uint32_t node, const broker::Replica& leader) {
-    if (!leader.raft().membership().is_voter()) {
-        leaving_.try_emplace({node, leader.partition()});
+void Handovers::on(const LeaderReconfigured& event) {
+    if (event.members != nullptr && !event.leader.raft().membership().is_voter()) {
+        leaving_.try_emplace({event.node, event.leader.partition()});
     }
 }
 
@@ -44,10 +44,10 @@ void Handovers::follow(std::uint32_t node, const broker::Replica& replica) {
     }
 }
 
-void Handovers::on_stepped_down(std::uint32_t node, const broker::Replica& replica,
-                                const broker::Event& event) {
+void Handovers::on(const SteppedDown& event) {
+    const auto& [node, replica, cause] = event;
     auto const leaving = leaving_.extract({node, replica.partition()});
-    const auto* const datagram = std::get_if<broker::DatagramReceived>(&event);
+    const auto* const datagram = std::get_if<broker::DatagramReceived>(&cause);
     if (leaving.empty() || datagram == nullptr ||
         datagram->bytes.size() <= broker::datagram_header_bytes) {
         return;
@@ -110,8 +110,9 @@ void Handovers::check_offered(std::uint32_t node, const broker::Node& state) {
     }
 }
 
-void Handovers::on_timeout_now(std::uint32_t node, const broker::Replica& replica,
-                               const broker::raft::Message& order) {
+void Handovers::on(const MessageHandled<MessageKind::timeout_now>& event) {
+    const auto& [node, replica, received, now] = event;
+    const broker::raft::Message& order = received.message;
     if (order.to.value() != node || order.to_disk != truth_.disk_of(node) ||
         logs_.has_ended(replica.partition())) {
         return;
@@ -127,7 +128,8 @@ void Handovers::on_timeout_now(std::uint32_t node, const broker::Replica& replic
     }
 }
 
-void Handovers::on_down(std::uint32_t node) {
+void Handovers::on(const ProcessEnded& event) {
+    std::uint32_t const node = event.node;
     std::erase_if(leaving_, [node](const auto& each) { return each.first.first == node; });
     std::erase_if(owed_, [node](const Key& key) { return key.first == node; });
     offered_.erase(node);

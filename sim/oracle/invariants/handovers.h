@@ -15,13 +15,12 @@
 
 namespace brokersim {
 
-/// Nodes are numbered from 1.
 class Handovers : Checker {
 public:
     explicit Handovers(const Evidence& evidence) : Checker{evidence} {}
 
-    /// Before the other calls for a step. The messages of the node's earlier steps have left.
-    void begin_step(std::uint32_t node, const broker::Node& state) {
+    void on(const StepBegan& event) {
+        const auto& [node, state] = event;
         if (!owed_.empty()) {
             check_told(node);
         }
@@ -29,22 +28,19 @@ public:
             check_offered(node, state);
         }
     }
-    void on_leader_step(std::uint32_t node, const broker::Replica& leader) {
+    void on(const LeaderStepped& event) {
+        const auto& [node, leader] = event;
         if (std::get<broker::raft::Leader>(leader.raft().role()).transfer() || !leaving_.empty()) {
             follow(node, leader);
         }
     }
-    /// The leader has appended a configuration.
-    void on_reconfigured(std::uint32_t node, const broker::Replica& leader);
-    void on_stepped_down(std::uint32_t node, const broker::Replica& replica,
-                         const broker::Event& event);
-    void on_timeout_now_sent(std::uint32_t node, PartitionId partition) {
-        owed_.erase({node, partition});
+    void on(const LeaderReconfigured& event);
+    void on(const SteppedDown& event);
+    void on(const MessageSent<MessageKind::timeout_now>& event) {
+        owed_.erase({event.node, event.partition});
     }
-    /// The replica, which does not lead, has handled this timeout_now.
-    void on_timeout_now(std::uint32_t node, const broker::Replica& replica,
-                        const broker::raft::Message& order);
-    void on_down(std::uint32_t node);
+    void on(const MessageHandled<MessageKind::timeout_now>& event);
+    void on(const ProcessEnded& event);
 
 private:
     using Key = std::pair<std::uint32_t, PartitionId>;

@@ -14,7 +14,8 @@ Heartbeats::Heartbeats(const Evidence& evidence, const broker::Tuning& tuning)
       leaderships_(topics_.partitions().size() * topics_.brokers(),
                    Leadership{.sent_at = std::vector<Time>(topics_.brokers())}) {}
 
-void Heartbeats::on_timer(std::uint32_t node, const broker::Replica& leader, Time now) {
+void Heartbeats::on(const LeaderTimerFired& event) {
+    const auto& [node, leader, now] = event;
     PartitionId const partition = leader.partition();
     Leadership& led = leadership(node, partition);
     const InfoLog& memory = logs_.memory(node, partition);

@@ -13,15 +13,13 @@
 
 namespace brokersim {
 
-/// Nodes are numbered from 1; times are by the monotonic clock of the leader.
 class Heartbeats : Checker {
 public:
     Heartbeats(const Evidence& evidence, const broker::Tuning& tuning);
 
-    /// The leader has handled its timer. The messages of that step have not left yet.
-    void on_timer(std::uint32_t node, const broker::Replica& leader, Time now);
-    void on_sent(std::uint32_t node, PartitionId partition, broker::BrokerId to, Time now) {
-        leadership(node, partition).sent_at[to.value() - 1] = now;
+    void on(const LeaderTimerFired& event);
+    void on(const AnyMessageSent& event) {
+        leadership(event.node, event.partition).sent_at[event.message.to.value() - 1] = event.now;
     }
 
 private:

@@ -29,8 +29,8 @@ void IdleTails::forget(std::uint32_t node, PartitionId partition) {
     tails_.erase({node, partition});
 }
 
-void IdleTails::on_down(std::uint32_t node) {
-    std::erase_if(tails_, [node](const auto& each) { return each.first.first == node; });
+void IdleTails::on(const ProcessEnded& event) {
+    std::erase_if(tails_, [&](const auto& each) { return each.first.first == event.node; });
 }
 
 bool IdleTails::has_removable_tail(std::uint32_t node, const broker::Replica& replica) const {

@@ -19,10 +19,9 @@ public:
     IdleTails(const Evidence& evidence, const broker::Tuning& tuning)
         : Checker{evidence}, bound_{tuning.raft.election_timeout * bound_timeouts} {}
 
-    /// The node (from 1) made a step for the partition. replica: nullptr if it is gone. now: by the
-    /// clock of the node.
-    void on_step(std::uint32_t node, PartitionId partition, const broker::Replica* replica,
-                 Time now) {
+    void on(const PartitionStepped& event) {
+        const auto& [node, state, partition, now] = event;
+        const broker::Replica* const replica = state.replica(partition);
         if (replica != nullptr && replica->records().log_start() != broker::Offset{} &&
             has_removable_tail(node, *replica)) {
             measure(node, *replica, now);
@@ -30,7 +29,7 @@ public:
             forget(node, partition);
         }
     }
-    void on_down(std::uint32_t node);
+    void on(const ProcessEnded& event);
 
 private:
     static constexpr std::int64_t bound_timeouts = 20;  // the broker waits for 16

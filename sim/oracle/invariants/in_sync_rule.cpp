@@ -10,7 +10,6 @@
 namespace brokersim {
 
 using broker::Member;
-using broker::raft::MessageKind;
 
 namespace {
 
@@ -80,8 +79,8 @@ void InSyncRule::count(std::uint32_t node, Leadership& leadership, const broker:
     }
 }
 
-void InSyncRule::on_reply(std::uint32_t node, const broker::Replica& leader,
-                          const broker::raft::Message& reply, Time now) {
+void InSyncRule::on(const AnyReplyHandled& event) {
+    const auto& [node, leader, reply, now] = event;
     Leadership& leadership = leaderships_.at(node, leader.partition());
     follow(leadership, leader, now);
     Member const from{reply.from, reply.from_disk};
@@ -157,7 +156,8 @@ void InSyncRule::report_untold(std::uint32_t node, PartitionId partition,
     });
 }
 
-void InSyncRule::on_appended(std::uint32_t node, const broker::Replica& leader, Time now) {
+void InSyncRule::on(const LeaderAppended& event) {
+    const auto& [node, leader, fact, now] = event;
     Leadership& leadership = leaderships_.at(node, leader.partition());
     follow(leadership, leader, now);
     for (Follower& follower : leadership.followers) {
@@ -169,13 +169,14 @@ void InSyncRule::on_appended(std::uint32_t node, const broker::Replica& leader, 
     count(node, leadership, leader, now);
 }
 
-void InSyncRule::on_fate(const broker::Fact& fact) {
-    if (demands_copies_ && fact.fate != broker::Fate::not_appended) {
-        admitted_.insert(fact.number);
+void InSyncRule::on(const FateSettled& event) {
+    if (demands_copies_ && event.fact.fate != broker::Fate::not_appended) {
+        admitted_.insert(event.fact.number);
     }
 }
 
-void InSyncRule::on_answer(std::uint32_t node, const RequestTag& tag) {
+void InSyncRule::on(const ProduceAnswered& event) {
+    const auto& [node, tag] = event;
     bool const admitted = admitted_.erase(tag.attempt) != 0;
     std::uint32_t const demanded = topics_.topic_of(PartitionId{tag.partition}).min_insync_replicas;
     if (tag.acks == 1 || demanded <= 1) {
@@ -200,7 +201,8 @@ bool InSyncRule::must_be_named(const Leadership& leadership, const Follower& fol
                                           [](const Follower& each) { return each.member.id; }) == 1;
 }
 
-void InSyncRule::on_notice(std::uint32_t node, const broker::OutOfSync& notice, Time now) {
+void InSyncRule::on(const SyncNoticeSent& event) {
+    const auto& [node, notice, now] = event;
     violations_.checked(Rule::b19);
     if (notice.partition.value() >= topics_.partitions().size()) {
         violations_.add("B19.sender", node, [&] {
@@ -231,9 +233,13 @@ void InSyncRule::on_notice(std::uint32_t node, const broker::OutOfSync& notice, 
     }
 }
 
-void InSyncRule::on_metadata(std::uint32_t node, const RequestTag& tag,
-                             const broker::Replica& leader,
-                             const broker::protocol::MetadataPartition& named, Time now) {
+void InSyncRule::on(const MetadataAnswered& event) {
+    const auto& [node, broker, tag, answer, topic, named, partition, now] = event;
+    const broker::Replica* const replica = partition ? broker.replica(*partition) : nullptr;
+    if (replica == nullptr || !replica->leads() || replica->records().ending()) {
+        return;
+    }
+    const broker::Replica& leader = *replica;
     check_named(node, tag, leader, named);
     const Leadership& leadership = leaderships_.at(node, leader.partition());
     if (leadership.term != leader.raft().term() ||
@@ -283,7 +289,8 @@ void InSyncRule::check_named(std::uint32_t node, const RequestTag& tag,
     }
 }
 
-void InSyncRule::on_overdue_timer(std::uint32_t node, Duration by) {
+void InSyncRule::on(const TimerOverdue& event) {
+    const auto& [node, by] = event;
     if (by <= period_ / 2) {
         return;  // periods_late includes that much
     }
@@ -292,8 +299,8 @@ void InSyncRule::on_overdue_timer(std::uint32_t node, Duration by) {
     }
 }
 
-void InSyncRule::on_down(std::uint32_t node) {
-    leaderships_.reset(node);
+void InSyncRule::on(const ProcessEnded& event) {
+    leaderships_.reset(event.node);
 }
 
 }  // namespace brokersim

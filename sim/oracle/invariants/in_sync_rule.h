@@ -33,25 +33,14 @@ class InSyncRule : Checker {
 public:
     InSyncRule(const Evidence& evidence, const broker::Tuning& tuning);
 
-    // now: by the monotonic clock of the leader.
-    /// The leader has handled this reply.
-    void on_reply(std::uint32_t node, const broker::Replica& leader,
-                  const broker::raft::Message& reply, Time now);
-    /// The leader has appended entries, perhaps with other members.
-    void on_appended(std::uint32_t node, const broker::Replica& leader, Time now);
-    /// The fate of an attempt to produce, before its answer.
-    void on_fate(const broker::Fact& fact);
-    /// The answer to a produce request for one partition leaves.
-    void on_answer(std::uint32_t node, const RequestTag& tag);
-    /// An answer to a metadata request leaves, with this part about a partition that the node
-    /// leads.
-    void on_metadata(std::uint32_t node, const RequestTag& tag, const broker::Replica& leader,
-                     const broker::protocol::MetadataPartition& named, Time now);
-    /// A notice for another broker leaves.
-    void on_notice(std::uint32_t node, const broker::OutOfSync& notice, Time now);
-    /// A fault has withheld the node's timer for so long, and its quorum checks with it.
-    void on_overdue_timer(std::uint32_t node, Duration by);
-    void on_down(std::uint32_t node);
+    void on(const AnyReplyHandled& event);
+    void on(const LeaderAppended& event);
+    void on(const FateSettled& event);
+    void on(const ProduceAnswered& event);
+    void on(const MetadataAnswered& event);
+    void on(const SyncNoticeSent& event);
+    void on(const TimerOverdue& event);
+    void on(const ProcessEnded& event);
 
 private:
     struct Follower {

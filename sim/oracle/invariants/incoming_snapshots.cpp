@@ -5,10 +5,10 @@
 
 namespace brokersim {
 
-void IncomingSnapshots::on_chunk(std::uint32_t node, PartitionId partition,
-                                 const broker::raft::Received& chunk, Time now) {
+void IncomingSnapshots::on(const MessageHandled<MessageKind::snapshot>& event) {
+    const auto& [node, replica, chunk, now] = event;
     const broker::raft::Message& message = chunk.message;
-    Transfer& transfer = transfers_[{node, partition}];
+    Transfer& transfer = transfers_[{node, replica.partition()}];
     std::pair const known{transfer.term, transfer.snapshot};
     std::pair const arrived{message.term, message.index};
     if (arrived > known) {
@@ -20,8 +20,8 @@ void IncomingSnapshots::on_chunk(std::uint32_t node, PartitionId partition,
     transfer.last_chunk = now;
 }
 
-void IncomingSnapshots::on_reply(std::uint32_t node, PartitionId partition,
-                                 const broker::raft::Message& reply) {
+void IncomingSnapshots::on(const MessageSent<MessageKind::snapshot_reply>& event) {
+    const auto& [node, partition, reply, now] = event;
     auto const found = transfers_.find({node, partition});
     if (found == transfers_.end()) {
         return;

@@ -15,19 +15,15 @@
 
 namespace brokersim {
 
-/// Nodes are numbered from 1; times are by the monotonic clock of the follower.
 class IncomingSnapshots : Checker {
 public:
     IncomingSnapshots(const Evidence& evidence, const broker::Tuning& tuning)
         : Checker{evidence}, heartbeat_{tuning.raft.heartbeat} {}
 
-    /// The follower has handled a chunk. Its reply has not left yet.
-    void on_chunk(std::uint32_t node, PartitionId partition, const broker::raft::Received& chunk,
-                  Time now);
-    /// Its reply to a chunk leaves.
-    void on_reply(std::uint32_t node, PartitionId partition, const broker::raft::Message& reply);
-    void on_down(std::uint32_t node) {
-        std::erase_if(transfers_, [=](const auto& one) { return one.first.first == node; });
+    void on(const MessageHandled<MessageKind::snapshot>& event);
+    void on(const MessageSent<MessageKind::snapshot_reply>& event);
+    void on(const ProcessEnded& event) {
+        std::erase_if(transfers_, [&](const auto& one) { return one.first.first == event.node; });
     }
 
 private:

@@ -8,20 +8,14 @@
 namespace brokersim {
 
 using broker::raft::Message;
-using broker::raft::MessageKind;
 
 LaggingFollowers::LaggingFollowers(const Evidence& evidence, const broker::Tuning& tuning)
     : Checker{evidence},
       tuning_{tuning.raft},
       followers_(topics_.partitions().size() * topics_.brokers() * topics_.brokers()) {}
 
-bool LaggingFollowers::answers_early_heartbeat(PartitionId partition, const Message& reply) const {
-    const Follower& lagging = followers_[place_of(reply.to.value(), partition, reply.from)];
-    return reply.kind == MessageKind::heartbeat_reply &&
-           (!lagging.first_round || reply.round < *lagging.first_round);
-}
-
-void LaggingFollowers::on_reply(const broker::Replica& leader, const Message& reply, Time now) {
+void LaggingFollowers::on(const AnyReplyHandled& event) {
+    const auto& [node, leader, reply, now] = event;
     const auto& peers = std::get<broker::raft::Leader>(leader.raft().role()).peers();
     auto const peer = std::find_if(peers.begin(), peers.end(), [&](const auto& each) {
         return each.member == broker::Member{reply.from, reply.from_disk};
@@ -45,8 +39,8 @@ void LaggingFollowers::on_reply(const broker::Replica& leader, const Message& re
     }
 }
 
-void LaggingFollowers::on_accepted(std::uint32_t node, const broker::Replica& leader,
-                                   LogIndex index) {
+void LaggingFollowers::on(const BatchAccepted& event) {
+    const auto& [node, leader, index] = event;
     violations_.checked(Rule::l9);
     for (const auto& peer : std::get<broker::raft::Leader>(leader.raft().role()).peers()) {
         const broker::raft::Progress& progress = peer.progress;
@@ -61,7 +55,8 @@ void LaggingFollowers::on_accepted(std::uint32_t node, const broker::Replica& le
     }
 }
 
-void LaggingFollowers::on_reconfigured(std::uint32_t node, const broker::Replica& leader) {
+void LaggingFollowers::on(const LeaderReconfigured& event) {
+    const auto& [node, leader, members, now] = event;
     for (broker::BrokerId id{1}; id.value() <= topics_.brokers(); id = id.next()) {
         Follower& lagging = follower(node, leader.partition(), id);
         if (!leader.raft().configuration().contains({id, lagging.disk})) {
@@ -96,7 +91,7 @@ void LaggingFollowers::on_heartbeat_reply(const broker::Replica& leader, const M
         lagging.idle_replies = 0;
         return;
     }
-    if (answers_early_heartbeat(leader.partition(), reply)) {
+    if (lagging.rounds.is_early(reply)) {
         return;
     }
     // Of a full window, each reply may free the place of only one lost append.

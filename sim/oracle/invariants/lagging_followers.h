@@ -10,6 +10,7 @@
 
 #include "broker_core/broker/node.h"
 #include "sim/oracle/invariants/checker.h"
+#include "sim/oracle/invariants/heartbeat_rounds.h"
 
 #include <cstdint>
 #include <optional>
@@ -17,43 +18,32 @@
 
 namespace brokersim {
 
-/// Nodes are numbered from 1; times are by the monotonic clock of the leader.
 class LaggingFollowers : Checker {
 public:
     LaggingFollowers(const Evidence& evidence, const broker::Tuning& tuning);
 
-    /// The leader has handled a reply of its own term. The messages of that step have not left yet.
-    void on_reply(const broker::Replica& leader, const broker::raft::Message& reply, Time now);
-    /// The leader has appended a batch of a client in this step.
-    void on_accepted(std::uint32_t node, const broker::Replica& leader, LogIndex index);
-    /// The leader forgets the progress of the members that a new configuration removes.
-    void on_reconfigured(std::uint32_t node, const broker::Replica& leader);
-    /// An append or a chunk of a snapshot leaves.
-    void on_served(std::uint32_t node, PartitionId partition, broker::BrokerId to) {
-        Follower& lagging = follower(node, partition, to);
+    void on(const AnyReplyHandled& event);
+    void on(const BatchAccepted& event);
+    void on(const LeaderReconfigured& event);
+    void on(const PayloadSent& event) {
+        const broker::raft::Message& sent = event.sent.message;
+        Follower& lagging = follower(sent.from.value(), event.partition, sent.to);
         lagging.idle_replies = 0;
-        lagging.first_round.reset();
+        lagging.rounds = {};
     }
-    /// A heartbeat leaves.
-    void on_heartbeat(PartitionId partition, const broker::raft::Message& heartbeat) {
-        Follower& lagging = follower(heartbeat.from.value(), partition, heartbeat.to);
-        lagging.first_round = lagging.first_round.value_or(heartbeat.round);
+    void on(const MessageSent<MessageKind::heartbeat>& event) {
+        follower(event.node, event.partition, event.message.to).rounds.on_heartbeat(event.message);
     }
-
-    /// Whether the heartbeat of this reply left before the last append or chunk, which may still be
-    /// on its way.
-    [[nodiscard]] bool answers_early_heartbeat(PartitionId partition,
-                                               const broker::raft::Message& reply) const;
 
 private:
     struct Follower {
         Term term;
-        broker::DiskUuid disk;                     // of its last reply
-        std::optional<std::uint64_t> first_round;  // of the heartbeats since the leader served it
-        std::uint32_t idle_replies = 0;            // to those heartbeats
-        bool was_full = false;                     // its window, at one of these
-        std::uint32_t idle_confirmations = 0;      // in a row, after which nothing was in flight
-        LogIndex gap;                              // the hint of its last rejection
+        broker::DiskUuid disk;  // of its last reply
+        HeartbeatRounds rounds = {};
+        std::uint32_t idle_replies = 0;        // to the heartbeats since the leader served it
+        bool was_full = false;                 // its window, at one of these
+        std::uint32_t idle_confirmations = 0;  // in a row, after which nothing was in flight
+        LogIndex gap;                          // the hint of its last rejection
         Term gap_term;  // of its entry there, which a conflicting append replaces
         Time gap_since = Time::never();
     };

@@ -39,13 +39,12 @@ bool LeaderReturns::should_return(const broker::Replica& replica) const {
     });
 }
 
-void LeaderReturns::look_at_stepped(std::uint32_t node, const broker::Node& state, Time now) {
-    for (PartitionId const partition : state.stepped()) {
-        const broker::Replica* const replica = state.replica(partition);
-        bool const runs = state.state() == broker::NodeState::running && replica != nullptr;
-        look(node, partition, runs && should_return(*replica), now,
-             state.probes().count(broker::Probe::leadership_returned));
-    }
+void LeaderReturns::look_at(const PartitionStepped& event) {
+    const auto& [node, state, partition, now] = event;
+    const broker::Replica* const replica = state.replica(partition);
+    bool const runs = state.state() == broker::NodeState::running && replica != nullptr;
+    look(node, partition, runs && should_return(*replica), now,
+         state.probes().count(broker::Probe::leadership_returned));
 }
 
 void LeaderReturns::look(std::uint32_t node, PartitionId partition, bool should, Time now,
@@ -65,8 +64,8 @@ void LeaderReturns::look(std::uint32_t node, PartitionId partition, bool should,
     }
 }
 
-void LeaderReturns::on_down(std::uint32_t node) {
-    able_.reset(node);
+void LeaderReturns::on(const ProcessEnded& event) {
+    able_.reset(event.node);
 }
 
 }  // namespace brokersim

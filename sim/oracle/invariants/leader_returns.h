@@ -20,21 +20,19 @@ class LeaderReturns : Checker {
 public:
     LeaderReturns(const Evidence& evidence, const broker::Tuning& tuning);
 
-    /// The node (from 1) made a step. now: by its own clock.
-    void on_step(std::uint32_t node, const broker::Node& state, Time now) {
+    void on(const PartitionStepped& event) {
         if (after_ != Duration{}) {
-            look_at_stepped(node, state, now);
+            look_at(event);
         }
     }
-    /// The same for one partition. should: its leadership should go to the preferred replica.
+    /// should: the leadership should go to the preferred replica.
     /// transfers: to preferred replicas, since the node started.
     void look(std::uint32_t node, PartitionId partition, bool should, Time now,
               std::uint64_t transfers);
-    /// The node's memory is gone.
-    void on_down(std::uint32_t node);
+    void on(const ProcessEnded& event);
 
 private:
-    void look_at_stepped(std::uint32_t node, const broker::Node& state, Time now);
+    void look_at(const PartitionStepped& event);
     [[nodiscard]] Duration limit_after(std::uint64_t transfers) const;
     [[nodiscard]] bool should_return(const broker::Replica& replica) const;
 

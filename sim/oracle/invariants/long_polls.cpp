@@ -23,12 +23,12 @@ std::int64_t ms(Duration duration) {
 
 }  // namespace
 
-LongPolls::LongPolls(const Evidence& evidence, const VirtualNetwork& network)
-    : Checker{evidence}, network_{network} {
+LongPolls::LongPolls(const Evidence& evidence) : Checker{evidence}, network_{evidence.network} {
     waiting_.resize(topics_.brokers());
 }
 
-void LongPolls::on_arrival(std::uint32_t node, std::uint32_t connection, const RequestTag& tag) {
+void LongPolls::on(const RequestArrived& event) {
+    const auto& [node, connection, tag] = event;
     if (tag.kind != RequestKind::fetch) {
         return;
     }
@@ -57,7 +57,7 @@ void LongPolls::look_at_affected(std::uint32_t node, const broker::Node& broker,
 
 inline bool LongPolls::look(std::uint32_t node, const broker::Node& broker, Fetch& fetch,
                             Time clock) {
-    const Connection& connection = network_.connections().at(fetch.connection);
+    const Connection& connection = network_->connections().at(fetch.connection);
     if (connection.arrived == 0 || !connection.carries_answers() ||
         connection.expected.front().correlation_id > fetch.correlation_id) {
         return false;

@@ -27,24 +27,26 @@ namespace brokersim {
 
 class LongPolls : Checker {
 public:
-    LongPolls(const Evidence& evidence, const VirtualNetwork& network);
+    explicit LongPolls(const Evidence& evidence);
 
-    /// A fetch reaches the broker, which it may answer in the step that begins now.
-    void on_arrival(std::uint32_t node, std::uint32_t connection, const RequestTag& tag);
-    /// A step of the broker is over, and its answers have left. clock: as the broker read it.
-    void on_step_over(std::uint32_t node, const broker::Node& broker, Time clock) {
+    void on(const RequestArrived& event);
+    void on(const StepEnded& event) {
+        const auto& [node, broker, cause, clock] = event;
         const Waiting& waiting = waiting_[node - 1];
         if (!waiting.fetches.empty() &&
             (waiting.arrival || clock >= waiting.first_end || !broker.facts().empty())) {
             look_at_affected(node, broker, clock);
         }
     }
-    /// The broker answers a fetch with neither a record nor an error.
-    void on_empty_answer(std::uint32_t node, const RequestTag& tag, Time clock);
-    /// The broker answers a fetch with so many bytes of records and without an error.
-    void on_records(std::uint32_t node, const broker::Node& broker, const RequestTag& tag,
-                    std::uint64_t bytes, Time clock);
-    void on_down(std::uint32_t node) { waiting_[node - 1] = Waiting{}; }
+    void on(const Answered& event) {
+        const auto& [node, broker, tag, response, clock] = event;
+        if (response.found_nothing) {
+            on_empty_answer(node, tag, clock);
+        } else if (response.fetched_bytes > 0 && !response.found_error) {
+            on_records(node, broker, tag, response.fetched_bytes, clock);
+        }
+    }
+    void on(const ProcessEnded& event) { waiting_[event.node - 1] = Waiting{}; }
 
 private:
     struct Fetch {
@@ -61,6 +63,11 @@ private:
         std::optional<std::uint32_t> arrival;  // the connection on which one arrived in this step
     };
 
+    /// The broker answers a fetch with neither a record nor an error.
+    void on_empty_answer(std::uint32_t node, const RequestTag& tag, Time clock);
+    /// The broker answers a fetch with so many bytes of records and without an error.
+    void on_records(std::uint32_t node, const broker::Node& broker, const RequestTag& tag,
+                    std::uint64_t bytes, Time clock);
     void look_at_affected(std::uint32_t node, const broker::Node& broker, Time clock);
     /// Looks at a fetch once more. Returns whether it still waits.
     bool look(std::uint32_t node, const broker::Node& broker, Fetch& fetch, Time clock);
@@ -73,7 +80,7 @@ private:
                                          const RequestTag& tag, std::int64_t control) const;
     void check(std::uint32_t node, const broker::Node& broker, const RequestTag& tag, Time clock);
 
-    const VirtualNetwork& network_;
+    const VirtualNetwork* network_;
     std::vector<Waiting> waiting_;  // by node - 1
 };
 

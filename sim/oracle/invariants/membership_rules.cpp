@@ -15,11 +15,6 @@ void MembershipRules::on_forced(PartitionId partition, const std::vector<broker:
     logs_.go_on(partition);
 }
 
-LogIndex MembershipRules::named(PartitionId partition, const broker::Member& member) const {
-    auto const at = named_.find({partition, member});
-    return at == named_.end() ? LogIndex{} : at->second;
-}
-
 bool MembershipRules::was_forced(PartitionId partition,
                                  const broker::raft::Configuration& members) const {
     const auto& forced = forced_[partition.value()];
@@ -38,8 +33,7 @@ void MembershipRules::on_change(std::uint32_t node, const broker::Replica& curre
     LogIndex const last = memory.last_index();
     for (const broker::Member& member : next->members()) {
         if (next->is_voter(member)) {
-            LogIndex& named = named_[{partition, member}];
-            named = std::max(named, last.next());
+            logs_.name_voter(partition, member, last.next());
         }
     }
     const broker::raft::Configuration& before = members_.at(partition, memory, last);

@@ -21,9 +21,6 @@ public:
     /// A leader is about to append this control entry to its log.
     void on_change(std::uint32_t node, const broker::Replica& current,
                    const broker::raft::Entry& entry);
-    /// The last place at which a configuration in any log named the member a voter, whatever became
-    /// of that entry; 0: none did.
-    [[nodiscard]] LogIndex named(PartitionId partition, const broker::Member& member) const;
     /// The node's log has changed: its configuration must be the last one there.
     void check_current(std::uint32_t node, const broker::Replica& current);
 
@@ -32,7 +29,6 @@ private:
                                   const broker::raft::Configuration& members) const;
 
     Memberships members_;
-    std::map<std::pair<PartitionId, broker::Member>, LogIndex> named_;
     std::vector<std::vector<std::vector<broker::Member>>> forced_;  // by partition
 };
 

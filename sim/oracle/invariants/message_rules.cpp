@@ -1,15 +1,11 @@
 // Promises of messages between brokers, and who may send them.
 #include "sim/oracle/invariants/message_rules.h"
 
-#include "broker_core/broker/notice.h"
-
 #include <fmt/core.h>
 
 #include <algorithm>
 
 namespace brokersim {
-
-using broker::raft::MessageKind;
 
 namespace {
 
@@ -21,38 +17,29 @@ Mechanisms early_term(const broker::raft::Message& message) {
 
 }  // namespace
 
-MessageRules::MessageRules(const Evidence& evidence, const broker::Tuning& tuning)
-    : Checker{evidence},
-      members_{topics_},
-      appends_{evidence, tuning},
-      bytes_{evidence, tuning},
-      elections_(topics_.partitions().size()) {}
+MessageRules::MessageRules(const Evidence& evidence)
+    : Checker{evidence}, members_{topics_}, elections_(topics_.partitions().size()) {}
 
-const broker::raft::Message* MessageRules::on_datagram(std::uint32_t node, ByteSpan datagram,
-                                                       Time now) {
-    if (broker::is_notice(datagram)) {
-        return nullptr;  // promises nothing: a client that believes it asks that leader
-    }
-    std::optional<PartitionId> const about = datagram_partition(datagram);
-    if (about && logs_.has_ended(*about)) {
-        return nullptr;  // between its last replicas
-    }
-    if (about && broker::is_deletion_notice(datagram)) {
-        violations_.add("R16.deletion", node, [&] {
-            return fmt::format("n{} reports {} as deleted, but it exists", node,
-                               topics_.label(*about));
+void MessageRules::on(const GarbageSent& event) {
+    violations_.add("R16", event.node, [&] {
+        return fmt::format("n{} sent a datagram that cannot be decoded", event.node);
+    });
+}
+
+void MessageRules::on(const DeletionReported& event) {
+    if (!logs_.has_ended(event.partition)) {
+        violations_.add("R16.deletion", event.node, [&] {
+            return fmt::format("n{} reports {} as deleted, but it exists", event.node,
+                               topics_.label(event.partition));
         });
-        return nullptr;
     }
-    if (!about ||
-        !broker::raft::decode(datagram.subspan(broker::datagram_header_bytes), received_)) {
-        violations_.add("R16", node, [&] {
-            return fmt::format("n{} sent a datagram that cannot be decoded", node);
-        });
-        return nullptr;
+}
+
+void MessageRules::on(const AnyMessageSent& event) {
+    const auto& [node, partition, message, now] = event;
+    if (logs_.has_ended(partition)) {
+        return;  // between its last replicas
     }
-    PartitionId const partition = *about;
-    const broker::raft::Message& message = received_.message;
     HardState const durable = truth_.hard_state(node, partition);
     const FoldedLog& log = truth_.stored_log(node, partition);
     auto const complain = [&](const char* id, const char* what) {
@@ -110,10 +97,6 @@ const broker::raft::Message* MessageRules::on_datagram(std::uint32_t node, ByteS
                          "an order to campaign, though that node lacks its last entry,");
             }
             break;
-        case MessageKind::append:
-            appends_.on_append(partition, message, now);
-            bytes_.on_sent(partition, received_);
-            break;
         case MessageKind::heartbeat_reply: {
             // By it, leaders decide what no power loss can undo.
             const EntryInfo* const own = logs_.memory(node, partition).at(message.index);
@@ -124,16 +107,13 @@ const broker::raft::Message* MessageRules::on_datagram(std::uint32_t node, ByteS
             }
             break;
         }
+        case MessageKind::append:
         case MessageKind::snapshot:
-            appends_.on_snapshot(partition, message);
-            bytes_.on_sent(partition, received_);
-            break;
         case MessageKind::pre_vote_reply:
         case MessageKind::heartbeat:
         case MessageKind::snapshot_reply:
             break;
     }
-    return &message;
 }
 
 LossLedger::EntryKey MessageRules::last_entry(std::uint32_t node, PartitionId partition) const {
@@ -142,14 +122,15 @@ LossLedger::EntryKey MessageRules::last_entry(std::uint32_t node, PartitionId pa
     return {memory.last_index(), last == nullptr ? 0 : last->chain};
 }
 
-void MessageRules::on_stepping_down(std::uint32_t node, const broker::Fact& fact) {
+void MessageRules::on(const SteppingDown& event) {
+    const auto& [node, fact] = event;
     elections_[fact.partition.value()].led.insert_or_assign(
         node, LedLog{fact.term, last_entry(node, fact.partition)});
 }
 
-void MessageRules::on_down(std::uint32_t node) {
+void MessageRules::on(const ProcessEnded& event) {
     for (Elections& elections : elections_) {
-        elections.led.erase(node);
+        elections.led.erase(event.node);
     }
 }
 
@@ -231,8 +212,9 @@ void MessageRules::watch_election(std::uint32_t node, PartitionId partition,
     }
 }
 
-void MessageRules::on_vote_request(std::uint32_t node, const broker::Replica& voter,
-                                   const broker::raft::Message& request) {
+void MessageRules::on(const MessageHandled<MessageKind::vote>& event) {
+    const auto& [node, voter, received, now] = event;
+    const broker::raft::Message& request = received.message;
     const broker::raft::Raft& raft = voter.raft();
     // A node that deletes its replica ignores what is about it, and may not have ended it yet.
     if (request.to.value() != node || request.to_disk != truth_.disk_of(node) ||
@@ -259,22 +241,23 @@ void MessageRules::on_vote_request(std::uint32_t node, const broker::Replica& vo
     }
 }
 
-void MessageRules::on_vote_reply(std::uint32_t node, const broker::Replica& candidate,
-                                 const broker::raft::Message& reply) {
+void MessageRules::on(const MessageHandled<MessageKind::vote_reply>& event) {
+    const auto& [node, candidate, received, now] = event;
+    const broker::raft::Message& reply = received.message;
     Term const term = candidate.raft().term();
     if (!reply.reject && reply.term < term) {
         elections_[candidate.partition().value()].got_late_votes.emplace(term, node);
     }
 }
 
-bool MessageRules::may_lead(const broker::Member& leader, const broker::Replica& replica,
-                            LogIndex named) const {
+bool MessageRules::may_lead(const broker::Member& leader, const broker::Replica& replica) const {
     PartitionId const partition = replica.partition();
     const InfoLog& memory = logs_.memory(leader.id.value(), partition);
     LogIndex const last = memory.last_index();
     LogIndex const changed = memory.configuration_index(last);
     LogIndex const before = changed == LogIndex{} ? changed : changed.previous();
-    if (named > changed || members_.at(partition, memory, last).is_voter(leader) ||
+    if (logs_.last_named_voter(partition, leader) > changed ||
+        members_.at(partition, memory, last).is_voter(leader) ||
         members_.at(partition, memory, before).is_voter(leader)) {
         return true;
     }
@@ -285,7 +268,8 @@ bool MessageRules::may_lead(const broker::Member& leader, const broker::Replica&
     return at != asked.end() && (change == nullptr || at->second >= change->term);
 }
 
-void MessageRules::on_leader(std::uint32_t node, const broker::Replica& replica, LogIndex named) {
+void MessageRules::on(const BecameLeader& event) {
+    const auto& [node, replica, now] = event;
     const broker::raft::Raft& raft = replica.raft();
     PartitionId const partition = replica.partition();
     // It has stepped down in the same step, or the partition has ended and its votes are not
@@ -296,7 +280,7 @@ void MessageRules::on_leader(std::uint32_t node, const broker::Replica& replica,
     broker::Member const self{broker::BrokerId{node}, truth_.disk_of(node)};
     const auto& votes = elections_[partition.value()].votes[{raft.term(), node}];
     violations_.checked(Rule::r26);
-    if (!may_lead(self, replica, named)) {
+    if (!may_lead(self, replica)) {
         violations_.add("R26", node, [&] {
             return fmt::format("n{} leads {} in term {} and is no voter", node,
                                topics_.label(partition), raft.term().value());

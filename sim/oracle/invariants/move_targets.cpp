@@ -7,7 +7,8 @@
 
 namespace brokersim {
 
-void MoveTargets::on_admin(std::uint32_t node, const broker::AdminRequested& request) {
+void MoveTargets::on(const AdminAccepted& event) {
+    const auto& [node, leader, request] = event;
     if (const auto* const change = std::get_if<broker::ChangeMembers>(&request.what)) {
         ordered_.emplace(node, request.partition, change->voters);
     }
@@ -33,19 +34,16 @@ void MoveTargets::check_new_voters(std::uint32_t node, const broker::Replica& re
     }
 }
 
-void MoveTargets::on_configuration(std::uint32_t node, const broker::Replica& leader,
-                                   const broker::raft::Configuration& members,
-                                   const broker::Event& event, Time now) {
+void MoveTargets::on(const LeaderReconfigured& event) {
+    const auto& [node, leader, changed, now] = event;
+    if (changed == nullptr) {
+        return;
+    }
+    const broker::raft::Configuration& members = *changed;
     using broker::raft::ids_of;
     PartitionId const partition = leader.partition();
     if (members.joint()) {
         check_new_voters(node, leader, members);
-    }
-    // The rules see the entries of a step before its event, which may be their cause.
-    if (const auto* const datagram = std::get_if<broker::DatagramReceived>(&event)) {
-        on_heard(node, datagram->from, now);
-    } else if (const auto* const request = std::get_if<broker::AdminRequested>(&event)) {
-        on_admin(node, *request);
     }
     if (!members.joint() || ids_of(members.voters) == ids_of(members.outgoing) ||
         ordered_.contains({node, partition, members.voters})) {

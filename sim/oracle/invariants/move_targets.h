@@ -26,16 +26,9 @@ public:
           brokers_{topics_.brokers()},
           heard_at_(brokers_ * brokers_, Time::never()) {}
 
-    // Nodes are numbered from 1; times are by the monotonic clock of the node.
-    void on_heard(std::uint32_t node, broker::BrokerId from, Time now) {
-        heard_at(node, from) = now;
-    }
-    /// The node has accepted this request.
-    void on_admin(std::uint32_t node, const broker::AdminRequested& request);
-    /// The leader has appended this configuration, in a step with that event.
-    void on_configuration(std::uint32_t node, const broker::Replica& leader,
-                          const broker::raft::Configuration& members, const broker::Event& event,
-                          Time now);
+    void on(const DatagramArrived& event) { heard_at(event.node, event.datagram.from) = event.now; }
+    void on(const AdminAccepted& event);
+    void on(const LeaderReconfigured& event);
 
 private:
     void check_new_voters(std::uint32_t node, const broker::Replica& replica,

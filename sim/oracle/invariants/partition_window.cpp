@@ -32,8 +32,11 @@ Batches batches_of(const InfoLog& log, LogIndex behind, const broker::Fact& fact
 
 }  // namespace
 
-void PartitionWindow::on_appended(std::uint32_t node, const broker::Replica& leader,
-                                  const broker::Fact& fact) {
+void PartitionWindow::on(const LeaderAppended& event) {
+    const auto& [node, leader, fact, now] = event;
+    if (logs_.has_ended(fact.partition)) {
+        return;
+    }
     violations_.checked(Rule::l8);
     // The leader's own counts spare the walk over a window that is not full.
     if ((leader.raft().leadership().uncommitted_bytes() <= uncommitted_max_bytes_ &&

@@ -18,8 +18,7 @@ public:
           uncommitted_max_bytes_{tuning.raft.max_uncommitted_bytes},
           queue_max_{tuning.wal.queue_max} {}
 
-    /// The leader on the node (from 1) has appended the entries of the fact.
-    void on_appended(std::uint32_t node, const broker::Replica& leader, const broker::Fact& fact);
+    void on(const LeaderAppended& event);
 
 private:
     std::uint64_t uncommitted_max_bytes_;

@@ -5,8 +5,9 @@
 
 namespace brokersim {
 
-void PreVotes::on_request(const broker::Replica& voter, const broker::raft::Message& request,
-                          Time now) {
+void PreVotes::on(const MessageHandled<MessageKind::pre_vote>& event) {
+    const auto& [node, voter, received, now] = event;
+    const broker::raft::Message& request = received.message;
     const auto* const follower = std::get_if<broker::raft::Follower>(&voter.raft().role());
     bool const is_bound = follower != nullptr && follower->leader != broker::BrokerId{} &&
                           now < follower->leader_heard + timeout_;
@@ -14,7 +15,8 @@ void PreVotes::on_request(const broker::Replica& voter, const broker::raft::Mess
     at = is_bound && at != Time::never() ? now : Time::never();
 }
 
-void PreVotes::on_reply(PartitionId partition, const broker::raft::Message& reply, Time now) {
+void PreVotes::on(const MessageSent<MessageKind::pre_vote_reply>& event) {
+    const auto& [node, partition, reply, now] = event;
     if (reply.reject) {
         return;
     }
@@ -31,7 +33,8 @@ void PreVotes::on_reply(PartitionId partition, const broker::raft::Message& repl
     }
 }
 
-void PreVotes::on_vote_request(PartitionId partition, const broker::raft::Message& request) {
+void PreVotes::on(const MessageSent<MessageKind::vote>& event) {
+    const auto& [node, partition, request, now] = event;
     violations_.checked(Rule::r26);
     if (!request.force && !granted_.contains({partition, request.term, request.from})) {
         violations_.add("R26.pre_vote", request.from.value(), [&] {

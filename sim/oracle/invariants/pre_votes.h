@@ -19,13 +19,9 @@ public:
     PreVotes(const Evidence& evidence, const broker::Tuning& tuning)
         : Checker{evidence}, timeout_{tuning.raft.election_timeout} {}
 
-    // Times are by the monotonic clock of the voter.
-    /// The voter, which does not lead, has handled this request for a pre-vote.
-    void on_request(const broker::Replica& voter, const broker::raft::Message& request, Time now);
-    /// A reply to such a request leaves.
-    void on_reply(PartitionId partition, const broker::raft::Message& reply, Time now);
-    /// A request for a real vote leaves.
-    void on_vote_request(PartitionId partition, const broker::raft::Message& request);
+    void on(const MessageHandled<MessageKind::pre_vote>& event);
+    void on(const MessageSent<MessageKind::pre_vote_reply>& event);
+    void on(const MessageSent<MessageKind::vote>& event);
 
 private:
     using Candidacy = std::tuple<PartitionId, Term, broker::BrokerId>;

@@ -9,13 +9,13 @@
 
 namespace brokersim {
 
-ProduceWaits::ProduceWaits(const Evidence& evidence, const VirtualNetwork& network,
-                           Duration longest)
-    : Checker{evidence}, network_{network}, longest_{longest} {
+ProduceWaits::ProduceWaits(const Evidence& evidence, const broker::Tuning& tuning)
+    : Checker{evidence}, network_{evidence.network}, longest_{tuning.broker.request_timeout} {
     waiting_.resize(topics_.brokers());
 }
 
-void ProduceWaits::on_arrival(std::uint32_t node, std::uint32_t connection, const RequestTag& tag) {
+void ProduceWaits::on(const RequestArrived& event) {
+    const auto& [node, connection, tag] = event;
     if (tag.kind != RequestKind::produce || tag.acks == 1) {
         return;
     }
@@ -30,7 +30,11 @@ Time ProduceWaits::end_of_wait(const RequestTag& tag) const {
     return tag.wait_ends - tag.max_wait + std::min(tag.max_wait, longest_);
 }
 
-void ProduceWaits::on_timed_out(std::uint32_t node, const RequestTag& tag, Time clock) {
+void ProduceWaits::on(const Answered& event) {
+    const auto& [node, broker, tag, response, clock] = event;
+    if (!response.timed_out) {
+        return;
+    }
     constexpr Duration rounding{1'000'000};  // requests state whole milliseconds
     violations_.checked(Rule::b20);
     if (clock + rounding < end_of_wait(tag)) {
@@ -77,13 +81,13 @@ void ProduceWaits::check_overdue(std::uint32_t node, const broker::Node& broker,
 }
 
 bool ProduceWaits::is_over(const Request& request) const {
-    const Connection& connection = network_.connections().at(request.connection);
+    const Connection& connection = network_->connections().at(request.connection);
     return !connection.carries_answers() || connection.expected.empty() ||
            connection.expected.front().correlation_id > request.correlation_id;
 }
 
 const RequestTag* ProduceWaits::oldest(const Request& request) const {
-    const Connection& connection = network_.connections().at(request.connection);
+    const Connection& connection = network_->connections().at(request.connection);
     return connection.carries_answers() && connection.arrived > 0 &&
                    connection.expected.front().correlation_id == request.correlation_id
                ? &connection.expected.front()

@@ -23,28 +23,24 @@ namespace brokersim {
 
 class ProduceWaits : Checker {
 public:
-    /// longest: the limit that the brokers set.
-    ProduceWaits(const Evidence& evidence, const VirtualNetwork& network, Duration longest);
+    ProduceWaits(const Evidence& evidence, const broker::Tuning& tuning);
 
-    /// A request reaches the broker, which may answer it in the step that begins now.
-    void on_arrival(std::uint32_t node, std::uint32_t connection, const RequestTag& tag);
-    /// A step of the broker is over, and its answers have left. clock: as the broker read it.
-    /// has_woken: its timers were handled.
-    void on_step_over(std::uint32_t node, const broker::Node& broker, Time clock, bool has_woken) {
+    void on(const RequestArrived& event);
+    void on(const StepEnded& event) {
+        const auto& [node, broker, cause, clock] = event;
         const Waiting& waiting = waiting_[node - 1];
         if (waiting.is_new) {
             check_newest(node, broker);
         }
-        if (has_woken && clock >= waiting.first_end) {
+        if (clock >= waiting.first_end && std::holds_alternative<broker::DeadlineReached>(cause)) {
             check_overdue(node, broker, clock);
         }
         if (broker.state() > broker::NodeState::draining) {
             check_drained(node);
         }
     }
-    /// A response with REQUEST_TIMED_OUT leaves.
-    void on_timed_out(std::uint32_t node, const RequestTag& tag, Time clock);
-    void on_down(std::uint32_t node) { waiting_[node - 1] = Waiting{}; }
+    void on(const Answered& event);
+    void on(const ProcessEnded& event) { waiting_[event.node - 1] = Waiting{}; }
 
 private:
     struct Request {
@@ -70,7 +66,7 @@ private:
     [[nodiscard]] static bool may_be_stored(const broker::Node& broker, const RequestTag& tag);
     void complain(const char* id, std::uint32_t node, const RequestTag& tag, const char* what);
 
-    const VirtualNetwork& network_;
+    const VirtualNetwork* network_;
     Duration longest_;
     std::vector<Waiting> waiting_;  // by node - 1
 };

@@ -16,8 +16,12 @@ ProducerExpiry::ProducerExpiry(const Evidence& evidence, const broker::Tuning& t
       lag_max_{Duration{idle_limit_ms(options_.expiry) * 1'000'000} - options_.expiry},
       clocks_{topics_} {}
 
-void ProducerExpiry::on_appended(std::uint32_t node, const broker::Fact& fact,
-                                 const broker::partition::ProducerState& table, Time now) {
+void ProducerExpiry::on(const LeaderAppended& event) {
+    const auto& [node, leader, fact, now] = event;
+    if (logs_.has_ended(fact.partition)) {
+        return;
+    }
+    const broker::partition::ProducerState& table = leader.records().producers();
     const InfoLog& memory = logs_.memory(node, fact.partition);
     Clock& clock = clocks_.at(node, fact.partition);
     for (LogIndex index = fact.index; index <= std::min(fact.last, memory.last_index()); ++index) {

@@ -19,13 +19,10 @@ class ProducerExpiry : Checker {
 public:
     ProducerExpiry(const Evidence& evidence, const broker::Tuning& tuning);
 
-    // Nodes are numbered from 1; times are by the monotonic clock of the leader.
-    void on_leader(std::uint32_t node, PartitionId partition, Time now) {
-        clocks_.at(node, partition) = Clock{now, now};
+    void on(const BecameLeader& event) {
+        clocks_.at(event.node, event.leader.partition()) = Clock{event.now, event.now};
     }
-    /// The leader has appended the entries of this fact. table: at the end of the step.
-    void on_appended(std::uint32_t node, const broker::Fact& fact,
-                     const broker::partition::ProducerState& table, Time now);
+    void on(const LeaderAppended& event);
 
 private:
     struct Clock {

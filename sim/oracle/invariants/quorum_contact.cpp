@@ -18,23 +18,25 @@ void hear(std::vector<broker::Member>& heard, const broker::Member& member) {
 
 }  // namespace
 
-void QuorumContact::on_answer(std::uint32_t node, const broker::Replica& leader,
-                              const broker::Member& from) {
+void QuorumContact::on(const AnyReplyHandled& event) {
+    const auto& [node, leader, reply, now] = event;
+    broker::Member const from{reply.from, reply.from_disk};
     Period& period = periods_.at(node, leader.partition());
     hear(period.heard, from);
-    on_step(node, leader);
+    on(LeaderStepped{node, leader});
     // The leader may have looked in this step, before it handled the answer.
     if (period.heard.empty()) {
         hear(period.heard, from);
     }
 }
 
-void QuorumContact::on_late_answer(std::uint32_t node, const broker::Replica& leader,
-                                   const broker::Member& from) {
-    hear(periods_.at(node, leader.partition()).heard_late, from);
+void QuorumContact::on(const StaleReply& event) {
+    const auto& [node, leader, reply] = event;
+    hear(periods_.at(node, leader.partition()).heard_late, {reply.from, reply.from_disk});
 }
 
-void QuorumContact::on_step(std::uint32_t node, const broker::Replica& leader) {
+void QuorumContact::on(const LeaderStepped& event) {
+    const auto& [node, leader] = event;
     const broker::raft::Raft& raft = leader.raft();
     const auto* const role = std::get_if<broker::raft::Leader>(&raft.role());
     if (role == nullptr || logs_.has_ended(leader.partition())) {

@@ -17,13 +17,9 @@ class QuorumContact : Checker {
 public:
     explicit QuorumContact(const Evidence& evidence) : Checker{evidence}, periods_{topics_} {}
 
-    /// The leader `node` (from 1) has handled an answer of its own term.
-    void on_answer(std::uint32_t node, const broker::Replica& leader, const broker::Member& from);
-    /// The leader `node` has handled an answer of an earlier term, which does not count.
-    void on_late_answer(std::uint32_t node, const broker::Replica& leader,
-                        const broker::Member& from);
-    /// The leader `node` has made a step in which its timers may have fired.
-    void on_step(std::uint32_t node, const broker::Replica& leader);
+    void on(const AnyReplyHandled& event);
+    void on(const StaleReply& event);
+    void on(const LeaderStepped& event);
 
 private:
     /// Between two looks of a leader.

@@ -14,11 +14,6 @@ LogIndex end_before(const broker::Node& broker, PartitionId partition) {
     return broker.replica(partition)->raft().log().last_index();
 }
 
-bool changes_log(const broker::Fact& fact) {
-    return fact.kind == broker::FactKind::appended || fact.kind == broker::FactKind::truncated ||
-           fact.kind == broker::FactKind::installed || fact.kind == broker::FactKind::serving;
-}
-
 }  // namespace
 
 RaftInvariants::RaftInvariants(const Evidence& evidence, const broker::Tuning& tuning)
@@ -29,9 +24,7 @@ RaftInvariants::RaftInvariants(const Evidence& evidence, const broker::Tuning& t
       commits_{evidence, elections_, entries_},
       snapshots_{evidence, elections_, entries_, broker::producer_options(tuning.broker)},
       retention_{evidence, tuning},
-      backlog_{evidence, tuning},
-      recovery_{evidence},
-      proofs_{evidence, tuning.wal} {}
+      recovery_{evidence} {}
 
 void RaftInvariants::on_step(std::uint32_t node, const broker::Node& broker, Time wall,
                              bool damage_met) {
@@ -53,7 +46,6 @@ void RaftInvariants::on_step(std::uint32_t node, const broker::Node& broker, Tim
         if (changes_log(fact) && !logs_.has_ended(fact.partition) &&
             broker.replica(fact.partition) != nullptr) {
             members_.check_current(node, *broker.replica(fact.partition));
-            proofs_.on_log_changed(node, *broker.replica(fact.partition), fact);
         }
     }
 }
@@ -111,9 +103,6 @@ inline void RaftInvariants::on_fact(std::uint32_t node, const broker::Node& brok
             break;
         case broker::FactKind::log_start:
             retention_.on_log_start(node, partition, fact);
-            if (!broker.over()) {
-                backlog_.on_log_start(node, current);
-            }
             break;
         case broker::FactKind::admin_accepted:
         case broker::FactKind::admin_refused:

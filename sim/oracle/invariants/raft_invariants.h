@@ -1,28 +1,30 @@
-// RaftInvariants: after every step of a node, hands what changed to the rules that it can break.
-//
-// Each rule is defined in rule.h, and checked by the class of its subject:
+// RaftInvariants: applies the facts of each step to ClusterLog, through the classes that keep its
+// parts and check them on the way:
 //   election_rules.h  membership_rules.h  entry_rules.h     commit_rules.h
-//   snapshot_rules.h  retention_rules.h   recovery_rules.h  sync_proofs.h
-// beliefs.h looks at the same steps from the node's point of view, send_invariants.h at what leaves
-// it.
+//   snapshot_rules.h  retention_rules.h   recovery_rules.h
+// They depend on each other, so each kind of fact has its own order of calls. Rules that only read
+// the logs subscribe to the event stream instead (sim/oracle/event_stream.h).
 #pragma once
 
 #include "sim/oracle/invariants/checker.h"
 #include "sim/oracle/invariants/commit_rules.h"
-#include "sim/oracle/invariants/compaction_backlog.h"
 #include "sim/oracle/invariants/election_rules.h"
 #include "sim/oracle/invariants/entry_rules.h"
 #include "sim/oracle/invariants/membership_rules.h"
 #include "sim/oracle/invariants/recovery_rules.h"
 #include "sim/oracle/invariants/retention_rules.h"
 #include "sim/oracle/invariants/snapshot_rules.h"
-#include "sim/oracle/invariants/sync_proofs.h"
 
 #include <cstdint>
 #include <utility>
 #include <vector>
 
 namespace brokersim {
+
+inline bool changes_log(const broker::Fact& fact) {
+    return fact.kind == broker::FactKind::appended || fact.kind == broker::FactKind::truncated ||
+           fact.kind == broker::FactKind::installed || fact.kind == broker::FactKind::serving;
+}
 
 /// Nodes are numbered from 1.
 class RaftInvariants : Checker {
@@ -75,7 +77,6 @@ public:
     [[nodiscard]] std::vector<PartitionId> take_cuts() { return std::exchange(cuts_, {}); }
     [[nodiscard]] bool has_cuts() const { return !cuts_.empty(); }
 
-    [[nodiscard]] const MembershipRules& members() const { return members_; }
     void spill(SpillFile& file) const {
         entries_.spill(file);
         commits_.spill(file);
@@ -93,9 +94,7 @@ private:
     CommitRules commits_;
     SnapshotRules snapshots_;
     RetentionRules retention_;
-    CompactionBacklog backlog_;
     RecoveryRules recovery_;
-    SyncProofs proofs_;
     std::vector<PartitionId> cuts_;
     Time wall_;  // of the node that made the step
 };

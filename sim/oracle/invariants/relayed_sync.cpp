@@ -7,8 +7,24 @@
 
 #include <algorithm>
 #include <tuple>
+#include <utility>
 
 namespace brokersim {
+namespace {
+
+/// The term in which the replica follows this leader; 0 if it does not, or if its broker may have
+/// heard of a later term of that leader, as those outside the group do.
+Term followed_term(const DiskTruth& truth, const broker::Replica* replica, std::int32_t leader) {
+    if (replica == nullptr || !replica->serving() || replica->records().ending() || leader <= 0 ||
+        std::cmp_not_equal(replica->raft().leader().value(), leader)) {
+        return Term{};
+    }
+    Term const latest =
+        truth.hard_state(static_cast<std::uint32_t>(leader), replica->partition()).term;
+    return latest == replica->raft().term() ? latest : Term{};
+}
+
+}  // namespace
 
 RelayedSync::RelayedSync(const Evidence& evidence, const broker::Tuning& tuning)
     : Checker{evidence},
@@ -35,9 +51,18 @@ void RelayedSync::on_notice(std::uint32_t node, ByteSpan datagram, Time now) {
     }
 }
 
-void RelayedSync::on_metadata(std::uint32_t node, const RequestTag& tag, PartitionId partition,
-                              const broker::protocol::MetadataPartition& named, Term term,
-                              Time now) {
+void RelayedSync::on(const MetadataAnswered& event) {
+    const auto& [node, broker, tag, answer, topic, named, known, now] = event;
+    const broker::Replica* const replica = known ? broker.replica(*known) : nullptr;
+    // A broker that is about to exit still answers, but ignores datagrams.
+    if (!known || broker.state() == broker::NodeState::syncing || broker.over() ||
+        named.error != broker::protocol::KafkaError::none ||
+        std::cmp_equal(named.leader_id, node) ||
+        (replica != nullptr && replica->leads() && !replica->records().ending())) {
+        return;
+    }
+    PartitionId const partition = *known;
+    Term const term = followed_term(truth_, replica, named.leader_id);
     const Heard& heard = heard_.at(node, partition);
     // This rule skips responses that waited behind others on their connection.
     bool const is_fresh =
@@ -69,9 +94,9 @@ void RelayedSync::on_metadata(std::uint32_t node, const RequestTag& tag, Partiti
     }
 }
 
-void RelayedSync::on_down(std::uint32_t node) {
-    listens_since_[node - 1].reset();
-    heard_.reset(node);
+void RelayedSync::on(const ProcessEnded& event) {
+    listens_since_[event.node - 1].reset();
+    heard_.reset(event.node);
 }
 
 }  // namespace brokersim

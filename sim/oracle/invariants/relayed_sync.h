@@ -19,25 +19,21 @@
 
 namespace brokersim {
 
-/// Nodes are numbered from 1; times are by the monotonic clock of the node.
 class RelayedSync : Checker {
 public:
     RelayedSync(const Evidence& evidence, const broker::Tuning& tuning);
 
-    /// The node has handled a datagram.
-    void on_delivered(std::uint32_t node, ByteSpan datagram, Time now) {
+    void on(const DatagramArrived& event) {
+        const auto& [node, arrived, now] = event;
         if (!listens_since_[node - 1]) {
             listens_since_[node - 1] = now;
         }
-        if (broker::is_notice(datagram, broker::NoticeKind::sync)) {
-            on_notice(node, datagram, now);
+        if (broker::is_notice(arrived.bytes, broker::NoticeKind::sync)) {
+            on_notice(node, arrived.bytes, now);
         }
     }
-    /// An answer of the node leaves, which names another broker as the leader of the partition.
-    /// term: in which the node follows that leader; 0: it does not.
-    void on_metadata(std::uint32_t node, const RequestTag& tag, PartitionId partition,
-                     const broker::protocol::MetadataPartition& named, Term term, Time now);
-    void on_down(std::uint32_t node);
+    void on(const MetadataAnswered& event);
+    void on(const ProcessEnded& event);
 
 private:
     struct Heard {

@@ -83,7 +83,11 @@ void RepeatedAppends::count_single(PartitionId partition, const Message& append,
     }
 }
 
-void RepeatedAppends::on_append(PartitionId partition, const Message& append, Time now) {
+void RepeatedAppends::on(const MessageSent<MessageKind::append>& event) {
+    const auto& [node, partition, append, now] = event;
+    if (logs_.has_ended(partition)) {
+        return;
+    }
     Link& link = link_of(partition, append, Member{append.from, append.from_disk},
                          Member{append.to, append.to_disk});
     count_single(partition, append, link);
@@ -113,7 +117,8 @@ void RepeatedAppends::on_append(PartitionId partition, const Message& append, Ti
     link.steady_at = last;
 }
 
-void RepeatedAppends::on_snapshot(PartitionId partition, const Message& snapshot) {
+void RepeatedAppends::on(const MessageSent<MessageKind::snapshot>& event) {
+    const auto& [node, partition, snapshot, now] = event;
     Link& link = link_of(partition, snapshot, Member{snapshot.from, snapshot.from_disk},
                          Member{snapshot.to, snapshot.to_disk});
     if (link.end > snapshot.index) {
@@ -124,11 +129,11 @@ void RepeatedAppends::on_snapshot(PartitionId partition, const Message& snapshot
     }
 }
 
-void RepeatedAppends::on_reply(PartitionId partition, const Message& reply, LogIndex stored,
-                               Time now) {
-    Link& link = link_of(partition, reply, Member{reply.to, reply.to_disk},
+void RepeatedAppends::on(const ReplyHandled<MessageKind::append_reply>& event) {
+    const auto& [node, leader, reply, now] = event;
+    Link& link = link_of(leader.partition(), reply, Member{reply.to, reply.to_disk},
                          Member{reply.from, reply.from_disk});
-    link.stored = stored;
+    link.stored = leader.wal().progress().stored();
     bool const has_sent = link.end != LogIndex{};  // since the change of members
     if (reply.reject) {
         link.refused_since = link.refused_since.value_or(now);
@@ -138,9 +143,12 @@ void RepeatedAppends::on_reply(PartitionId partition, const Message& reply, LogI
     }
 }
 
-void RepeatedAppends::on_late_reply(PartitionId partition, const Message& reply) {
-    row_of(followers_.at(reply.to.value(), partition), Member{reply.from, reply.from_disk})
-        .link.has_late_reply = true;
+void RepeatedAppends::on(const StaleReply& event) {
+    const auto& [node, leader, reply] = event;
+    if (reply.kind == MessageKind::append_reply && reply.to.value() == node) {
+        row_of(followers_.at(node, leader.partition()), Member{reply.from, reply.from_disk})
+            .link.has_late_reply = true;
+    }
 }
 
 }  // namespace brokersim

@@ -23,16 +23,11 @@ class RepeatedAppends : Checker {
 public:
     RepeatedAppends(const Evidence& evidence, const broker::Tuning& tuning);
 
-    // Times are by the monotonic clock of the leader.
-    /// The append leaves its leader.
-    void on_append(PartitionId partition, const broker::raft::Message& append, Time now);
-    /// A part of a snapshot leaves: the entries behind it follow again.
-    void on_snapshot(PartitionId partition, const broker::raft::Message& snapshot);
-    /// The leader has handled the reply. stored: the end of what it can read back from its log.
-    void on_reply(PartitionId partition, const broker::raft::Message& reply, LogIndex stored,
-                  Time now);
-    /// The leader has handled a reply of an earlier term, which must change nothing.
-    void on_late_reply(PartitionId partition, const broker::raft::Message& reply);
+    void on(const MessageSent<MessageKind::append>& event);
+    /// The entries behind the snapshot follow again.
+    void on(const MessageSent<MessageKind::snapshot>& event);
+    void on(const ReplyHandled<MessageKind::append_reply>& event);
+    void on(const StaleReply& event);
 
 private:
     /// From a leader to one follower.

@@ -18,17 +18,15 @@ Mechanisms early_compaction(const broker::Replica& leader, Mechanism of_limit) {
 
 }  // namespace
 
-void SnapshotTransfers::on_reply(const broker::Replica& leader, const broker::raft::Message& reply,
-                                 Time now) {
-    using broker::raft::MessageKind;
+void SnapshotTransfers::on(const AnyReplyHandled& event) {
+    const auto& [node, leader, reply, now] = event;
     std::tuple const key{leader.partition(), reply.term,
                          broker::Member{reply.from, reply.from_disk}};
     for (const Peer& peer : std::get<broker::raft::Leader>(leader.raft().role()).peers()) {
         if (peer.member != std::get<broker::Member>(key)) {
             continue;
         }
-        if ((peer.progress.installing() || !rewinds_.empty()) &&
-            !lagging_.answers_early_heartbeat(leader.partition(), reply)) {
+        if ((peer.progress.installing() || !rewinds_.empty()) && !rounds_[key].is_early(reply)) {
             check_rewind(leader, peer, reply);
         }
         if (CatchUp* const record = follow(leader, peer, now)) {
@@ -50,7 +48,6 @@ void SnapshotTransfers::on_reply(const broker::Replica& leader, const broker::ra
 
 void SnapshotTransfers::check_rewind(const broker::Replica& leader, const Peer& peer,
                                      const broker::raft::Message& reply) {
-    using broker::raft::MessageKind;
     constexpr std::uint32_t ignored_max = 2;  // a leader may take one for a late reply
     Key const key{leader.partition(), reply.term, peer.member};
     const broker::raft::Progress& progress = peer.progress;
@@ -106,7 +103,8 @@ SnapshotTransfers::CatchUp* SnapshotTransfers::follow(const broker::Replica& lea
     return &record;
 }
 
-void SnapshotTransfers::on_reconfigured(const broker::Replica& leader) {
+void SnapshotTransfers::on(const LeaderReconfigured& event) {
+    const broker::Replica& leader = event.leader;
     auto const forget_removed = [&](auto& records) {
         Term const term = leader.raft().term();
         auto const end = records.lower_bound({leader.partition(), term.next(), {}});
@@ -120,7 +118,8 @@ void SnapshotTransfers::on_reconfigured(const broker::Replica& leader) {
     forget_removed(rewinds_);
 }
 
-void SnapshotTransfers::on_compacted(std::uint32_t node, const broker::Replica& leader, Time now) {
+void SnapshotTransfers::on(const LeaderCompacted& event) {
+    const auto& [node, leader, now] = event;
     if (leader.wal().space().is_short()) {
         return;
     }

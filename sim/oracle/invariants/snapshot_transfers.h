@@ -13,7 +13,7 @@
 
 #include "broker_core/broker/replica.h"
 #include "sim/oracle/invariants/checker.h"
-#include "sim/oracle/invariants/lagging_followers.h"
+#include "sim/oracle/invariants/heartbeat_rounds.h"
 
 #include <cstdint>
 #include <map>
@@ -23,17 +23,20 @@ namespace brokersim {
 
 class SnapshotTransfers : Checker {
 public:
-    SnapshotTransfers(const Evidence& evidence, const broker::Tuning& tuning,
-                      const LaggingFollowers& lagging)
-        : Checker{evidence}, lagging_{lagging}, heartbeat_{tuning.raft.heartbeat} {}
+    SnapshotTransfers(const Evidence& evidence, const broker::Tuning& tuning)
+        : Checker{evidence}, heartbeat_{tuning.raft.heartbeat} {}
 
-    // Times are by the monotonic clock of the leader.
-    /// The leader has handled a reply of its own term.
-    void on_reply(const broker::Replica& leader, const broker::raft::Message& reply, Time now);
+    void on(const MessageSent<MessageKind::snapshot>& event) { rounds_[key_of(event)] = {}; }
+    void on(const MessageSent<MessageKind::heartbeat>& event) {
+        if (auto const rounds = rounds_.find(key_of(event)); rounds != rounds_.end()) {
+            rounds->second.on_heartbeat(event.message);
+        }
+    }
+    void on(const AnyReplyHandled& event);
     /// A new configuration may have removed members. The leader forgets their progress, so one
     /// that joins again in the same term is not catching up after a snapshot.
-    void on_reconfigured(const broker::Replica& leader);
-    void on_compacted(std::uint32_t node, const broker::Replica& leader, Time now);
+    void on(const LeaderReconfigured& event);
+    void on(const LeaderCompacted& event);
 
 private:
     /// The last reply in which the follower had more of a snapshot than before.
@@ -61,6 +64,9 @@ private:
     using Key = std::tuple<PartitionId, Term, broker::Member>;
     using Peer = broker::raft::Peer;
 
+    static Key key_of(const AnyMessageSent& sent) {
+        return {sent.partition, sent.message.term, {sent.message.to, sent.message.to_disk}};
+    }
     /// Updates the record of the peer; nullptr if it is not catching up.
     CatchUp* follow(const broker::Replica& leader, const Peer& peer, Time now);
     void check_rewind(const broker::Replica& leader, const Peer& peer,
@@ -70,11 +76,11 @@ private:
     void check_dropped(std::uint32_t node, const broker::Replica& leader, const Peer& peer,
                        Time now);
 
-    const LaggingFollowers& lagging_;
     Duration heartbeat_;
     std::map<Key, Advance> advances_;
     std::map<Key, CatchUp> catch_ups_;
     std::map<Key, Rewind> rewinds_;
+    std::map<Key, HeartbeatRounds> rounds_;  // since the last chunk
 };
 
 }  // namespace brokersim

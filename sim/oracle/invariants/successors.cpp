@@ -32,8 +32,8 @@ void Successors::follow_transfer(std::uint32_t node, const broker::Node& state,
     }
 }
 
-void Successors::on_down(std::uint32_t node) {
-    std::erase_if(open_, [node](const auto& each) { return each.first.first == node; });
+void Successors::on(const ProcessEnded& event) {
+    std::erase_if(open_, [&](const auto& each) { return each.first.first == event.node; });
 }
 
 void Successors::check_reported(std::uint32_t node, const broker::Node& state,

@@ -18,14 +18,17 @@ class Successors : Checker {
 public:
     explicit Successors(const Evidence& evidence) : Checker{evidence} {}
 
-    /// The node (from 1) made a step in which this replica, a leader, took part.
-    void on_step(std::uint32_t node, const broker::Node& state, const broker::Replica& replica) {
-        const auto& leader = std::get<broker::raft::Leader>(replica.raft().role());
+    void on(const PartitionStepped& event) {
+        const broker::Replica* const replica = event.broker.replica(event.partition);
+        if (replica == nullptr || !replica->leads()) {
+            return;
+        }
+        const auto& leader = std::get<broker::raft::Leader>(replica->raft().role());
         if (leader.transfer() || !open_.empty()) {
-            follow_transfer(node, state, replica, leader);
+            follow_transfer(event.node, event.broker, *replica, leader);
         }
     }
-    void on_down(std::uint32_t node);
+    void on(const ProcessEnded& event);
 
 private:
     struct Transfer {

@@ -14,14 +14,13 @@
 
 namespace brokersim {
 
-/// Nodes are numbered from 1.
 class SyncProofs : Checker {
 public:
-    SyncProofs(const Evidence& evidence, const broker::WalTuning& tuning)
-        : Checker{evidence}, tuning_{tuning}, samples_{topics_} {}
+    SyncProofs(const Evidence& evidence, const broker::Tuning& tuning)
+        : Checker{evidence}, tuning_{tuning.wal}, samples_{topics_} {}
 
-    void on_log_changed(std::uint32_t node, const broker::Replica& replica,
-                        const broker::Fact& fact) {
+    void on(const LogChanged& event) {
+        const auto& [node, replica, fact] = event;
         constexpr std::uint64_t sampled_every = 16;
         if (fact.kind != broker::FactKind::appended) {
             samples_.at(node, fact.partition) = {};

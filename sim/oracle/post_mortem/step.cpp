@@ -1,7 +1,7 @@
 // Looks at the message that the broker handles, and at its Raft state.
 #include "sim/oracle/post_mortem/step.h"
 
-#include "sim/oracle/invariants/message_rules.h"
+#include "sim/oracle/datagram_partition.h"
 
 #include <algorithm>
 #include <string_view>

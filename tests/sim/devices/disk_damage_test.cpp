@@ -26,13 +26,13 @@ std::string text_of(ByteSpan bytes) {
 }
 
 const std::string log_name = "p0-0000000000000001.log";
-const std::string state_name = "p0.state";
+const std::string state_file = "p0.state";
 
 /// A disk with two files, synced under their names.
 struct TwoFiles : ManualDisk {
     explicit TwoFiles(std::uint64_t seed) : ManualDisk{seed} {
         log = disk.create(OpId{1}, log_name);
-        state = disk.create(OpId{2}, state_name);
+        state = disk.create(OpId{2}, state_file);
         write(log, 0, "aaaa");
         write(state, 0, "ssss");
         sync(log);
@@ -65,7 +65,7 @@ TEST_CASE("damage: a file reads as damaged until the fault is healed", "[sim]") 
     at.disk.faults().damage.show(7, at.inode(log_name), 1, bytes_of("XX"));
 
     CHECK(at.read(log_name) == "aXXa");
-    CHECK(at.read(state_name) == "ssss");
+    CHECK(at.read(state_file) == "ssss");
     CHECK(at.disk.files().is_damaged());
     CHECK(at.disk.faults().damage.bad_reads() == 1);
     CHECK(at.disk.faults().damage.chances(7) == 1);
@@ -88,31 +88,31 @@ TEST_CASE("damage: a correct read counts as a chance, not as an effect", "[sim]"
 
 TEST_CASE("damage: a misdirected read that ends before the damage does not count", "[sim]") {
     TwoFiles at{1};
-    at.disk.faults().damage.mislead(8, at.inode(state_name), 0, bytes_of("st"));
+    at.disk.faults().damage.mislead(8, at.inode(state_file), 0, bytes_of("st"));
     broker::Bytes first = bytes_of("s");
 
-    CHECK(at.disk.faults().damage.read(at.inode(state_name), 0, first));
+    CHECK(at.disk.faults().damage.read(at.inode(state_file), 0, first));
 
     CHECK(at.disk.faults().damage.take_effective().empty());
-    CHECK(at.read(state_name) == "stss");
-    at.disk.drop_cached(state_name);
-    CHECK(at.read(state_name) == "ssss");
+    CHECK(at.read(state_file) == "stss");
+    at.disk.drop_cached(state_file);
+    CHECK(at.read(state_file) == "ssss");
 }
 
 TEST_CASE("damage: the page cache repeats a wrong read until it is dropped or written", "[sim]") {
     TwoFiles at{1};
-    at.disk.faults().damage.mislead(8, at.inode(state_name), 1, bytes_of("tt"));
-    at.disk.drop_cached(state_name);  // nothing was read yet
-    CHECK(at.read(state_name) == "stts");
-    CHECK(at.read(state_name) == "stts");
+    at.disk.faults().damage.mislead(8, at.inode(state_file), 1, bytes_of("tt"));
+    at.disk.drop_cached(state_file);  // nothing was read yet
+    CHECK(at.read(state_file) == "stts");
+    CHECK(at.read(state_file) == "stts");
     at.disk.faults().damage.lift(8);
-    CHECK(at.read(state_name) == "stts");
+    CHECK(at.read(state_file) == "stts");
     std::string left = "ssss";
 
     SECTION("by the broker") {
         at.disk.drop_cached(log_name);
-        CHECK(at.read(state_name) == "stts");
-        at.disk.drop_cached(state_name);
+        CHECK(at.read(state_file) == "stts");
+        at.disk.drop_cached(state_file);
     }
     SECTION("by a power loss") {
         at.crash_power();
@@ -121,20 +121,20 @@ TEST_CASE("damage: the page cache repeats a wrong read until it is dropped or wr
         at.write(at.state, 1, "uu");
         left = "suus";
     }
-    CHECK(at.read(state_name) == left);
+    CHECK(at.read(state_file) == left);
 }
 
 TEST_CASE("damage: an unreadable sector fails the read, a misdirected read only misleads",
           "[sim]") {
     TwoFiles at{1};
     at.disk.faults().damage.hide(7, at.inode(log_name), 2, 1);
-    at.disk.faults().damage.mislead(8, at.inode(state_name), 0, bytes_of("tt"));
+    at.disk.faults().damage.mislead(8, at.inode(state_file), 0, bytes_of("tt"));
 
     CHECK(at.read(log_name) == "cannot be read");
     CHECK(at.read(log_name) == "cannot be read");
-    CHECK(at.read(state_name) == "ttss");
-    at.disk.drop_cached(state_name);
-    CHECK(at.read(state_name) == "ssss");
+    CHECK(at.read(state_file) == "ttss");
+    at.disk.drop_cached(state_file);
+    CHECK(at.read(state_file) == "ssss");
     CHECK(at.disk.faults().damage.bad_reads() == 3);
     CHECK(at.disk.faults().damage.persistent_bad_reads() == 2);
 }
@@ -246,7 +246,7 @@ TEST_CASE("lies: files with term and vote are never affected", "[sim]") {
 
     CHECK_FALSE(at.disk.faults().lies.any());
     (void)at.disk.crash_power(SurvivalShape::drop_all, LieFate::lost);
-    CHECK(at.read(state_name) == "tttt");
+    CHECK(at.read(state_file) == "tttt");
 }
 
 TEST_CASE("lies: a power loss reports up to where it could have shown one", "[sim]") {

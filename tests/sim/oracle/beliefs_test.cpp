@@ -62,7 +62,7 @@ TEST_CASE("R19: two leaders are followed in one term", "[sim]") {
         elsewhere.elect(other ? 2 : 1);
         REQUIRE(cluster.replica(3).raft().term() == elsewhere.replica(3).raft().term());
 
-        cluster.beliefs.on_step(3, elsewhere.replica(3));
+        cluster.beliefs.on(ReplicaHadInput{3, elsewhere.replica(3)});
 
         CHECK(cluster.fired("R19") == other);
     }
@@ -75,9 +75,9 @@ TEST_CASE("R20: a quorum has matched more than the leader commits", "[sim]") {
         cluster.elect(1);
         cluster.settle();
         cluster.produce(1, "a");
-        Beliefs beliefs{cluster.evidence(), before_own_sync};
+        Beliefs beliefs{cluster.evidence(), {.raft = {.commit_before_own_sync = before_own_sync}}};
         cluster.settle_but(1);
-        beliefs.on_step(1, cluster.replica(1));
+        beliefs.on(ReplicaHadInput{1, cluster.replica(1)});
 
         CHECK(cluster.fired("R20") == before_own_sync);
     }

@@ -2,7 +2,7 @@
 #include "sim/oracle/invariants/in_sync_rule.h"
 
 #include "broker_core/broker/notice_timing.h"
-#include "sim/oracle/invariants/metadata_shape.h"
+#include "sim/oracle/invariants/metadata_answers.h"
 #include "sim/oracle/invariants/relayed_sync.h"
 #include "tests/sim/clients/answering.h"
 
@@ -24,6 +24,18 @@ protocol::MetadataPartition names_in_sync(std::initializer_list<std::int32_t> no
     return partition;
 }
 
+template <class Subscriber>
+void answer_metadata(Subscriber& rule, WatchedCluster& cluster, std::uint32_t node,
+                     const RequestTag& request, const protocol::MetadataPartition& named,
+                     Time now) {
+    rule.on(MetadataAnswered{node, cluster.node(node), request, {}, {}, named, PartitionId{}, now});
+}
+
+void deliver_notice(RelayedSync& rule, const broker::OutOfSync& notice, Time now) {
+    Bytes const bytes = broker::encode_sync_notice(broker::ClusterId{1}, {&notice, 1});
+    rule.on(DatagramArrived{2, {BrokerId{1}, bytes}, now});
+}
+
 /// n1 leads; the rule sees the replies of n2 and none of n3.
 struct LedByOne {
     LedByOne() {
@@ -38,7 +50,7 @@ struct LedByOne {
         reply.index = cluster.replica(1).raft().log().last_index();
         for (std::int64_t i = 0; i < times; ++i) {
             now = now + tuning.raft.election_timeout / 2;
-            rule.on_reply(1, cluster.replica(1), reply, now);
+            rule.on(AnyReplyHandled{1, cluster.replica(1), reply, now});
         }
     }
 
@@ -56,9 +68,9 @@ TEST_CASE("B19: a leader names a replica as in sync that has long lacked entries
     bool const is_late = GENERATE(true, false);
     at.confirm(is_late ? 12 : 2);
 
-    at.rule.on_metadata(1, at.tag, at.cluster.replica(1), names_in_sync({1, 2}), at.now);
+    answer_metadata(at.rule, at.cluster, 1, at.tag, names_in_sync({1, 2}), at.now);
     CHECK(at.cluster.fired_all().empty());
-    at.rule.on_metadata(1, at.tag, at.cluster.replica(1), names_in_sync({1, 2, 3}), at.now);
+    answer_metadata(at.rule, at.cluster, 1, at.tag, names_in_sync({1, 2, 3}), at.now);
 
     CHECK(at.cluster.fired("B19") == is_late);
 }
@@ -70,11 +82,11 @@ TEST_CASE("B19: a leader omits a voter within half a period of its confirmation"
     Time const then = at.now + at.tuning.raft.election_timeout / (is_soon ? 4 : 2);
 
     SECTION("for a client") {
-        at.rule.on_metadata(1, at.tag, at.cluster.replica(1), names_in_sync({1}), then);
+        answer_metadata(at.rule, at.cluster, 1, at.tag, names_in_sync({1}), then);
     }
     SECTION("for another broker") {
-        at.rule.on_notice(1, {PartitionId{}, at.cluster.replica(1).raft().term(), 1, {BrokerId{2}}},
-                          then);
+        at.rule.on(SyncNoticeSent{
+            1, {PartitionId{}, at.cluster.replica(1).raft().term(), 1, {BrokerId{2}}}, then});
     }
 
     CHECK(at.cluster.fired("B19") == is_soon);
@@ -85,9 +97,9 @@ TEST_CASE("B19: only the leader of a term sends notices for it", "[sim]") {
     at.confirm(1);
     Term const led = at.cluster.replica(1).raft().term();
 
-    at.rule.on_notice(1, {PartitionId{}, led, 1, {BrokerId{3}}}, at.now);
+    at.rule.on(SyncNoticeSent{1, {PartitionId{}, led, 1, {BrokerId{3}}}, at.now});
     CHECK(at.cluster.fired_all().empty());
-    at.rule.on_notice(1, {PartitionId{}, led.next(), 2, {BrokerId{3}}}, at.now);
+    at.rule.on(SyncNoticeSent{1, {PartitionId{}, led.next(), 2, {BrokerId{3}}}, at.now});
 
     CHECK(at.cluster.fired("B19"));
 }
@@ -100,8 +112,7 @@ TEST_CASE("B19: another broker omits a voter only while the newest notice names 
         return Time{} + tuning.raft.election_timeout * number;
     };
     auto const notice = [&](std::uint64_t number, std::vector<BrokerId> voters, Time now) {
-        broker::OutOfSync const one{PartitionId{}, Term{1}, number, std::move(voters)};
-        rule.on_delivered(2, broker::encode_sync_notice(broker::ClusterId{1}, {&one, 1}), now);
+        deliver_notice(rule, {PartitionId{}, Term{1}, number, std::move(voters)}, now);
     };
     notice(1, {}, period(0));
     notice(5, {BrokerId{3}}, period(4));
@@ -122,14 +133,14 @@ TEST_CASE("B19: another broker omits a voter only while the newest notice names 
         asked = period(4 + broker::notice_counts_for);
     }
     SECTION("a broker that has just started may have missed one") {
-        rule.on_down(2);
+        rule.on(ProcessEnded{2});
         notice(6, {}, period(4));
         is_wrong = false;
     }
     RequestTag tag;
     tag.arrived_at = Time{} + Duration{3600'000'000'000};
     cluster.violations.at(1, tag.arrived_at);
-    rule.on_metadata(2, tag, PartitionId{}, names_in_sync({1, 2}), Term{1}, asked);
+    answer_metadata(rule, cluster, 2, tag, names_in_sync({1, 2}), asked);
 
     CHECK(cluster.fired("B19") == is_wrong);
 }
@@ -138,19 +149,22 @@ TEST_CASE("B19: another broker omits a voter that the notice of its leader names
     WatchedCluster cluster{3, 0, 3};
     broker::Tuning const tuning;
     RelayedSync rule{cluster.evidence(), tuning};
-    broker::OutOfSync const notice{PartitionId{}, Term{1}, 1, {BrokerId{3}}};
+    bool const follows = GENERATE(false, true);  // n2 follows n1 in term 1
+    if (follows) {
+        cluster.elect(1);
+    }
+    broker::OutOfSync const notice{PartitionId{}, GENERATE(Term{1}, Term{2}), 1, {BrokerId{3}}};
     Time const now = Time{} + tuning.raft.election_timeout * 4;
     for (Time const at : {Time{}, now}) {
-        rule.on_delivered(2, broker::encode_sync_notice(broker::ClusterId{1}, {&notice, 1}), at);
+        deliver_notice(rule, notice, at);
     }
     RequestTag tag;
     tag.arrived_at = now;
     cluster.violations.at(1, now);
-    Term const followed = GENERATE(Term{}, Term{1}, Term{2});
 
-    rule.on_metadata(2, tag, PartitionId{}, names_in_sync({1, 2, 3}), followed, now);
+    answer_metadata(rule, cluster, 2, tag, names_in_sync({1, 2, 3}), now);
 
-    CHECK(cluster.fired("B19") == (followed == notice.term));
+    CHECK(cluster.fired("B19") == (follows && notice.term == Term{1}));
 }
 
 TEST_CASE("B13: the parts of a metadata response agree", "[sim]") {

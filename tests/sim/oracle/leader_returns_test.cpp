@@ -8,8 +8,6 @@ namespace {
 
 using test::WatchedCluster;
 
-constexpr PartitionId orders{0};
-
 broker::Tuning returning(Duration after) {
     broker::Tuning tuning;
     tuning.broker.preferred_leader_after = after;
@@ -27,7 +25,7 @@ TEST_CASE("L10: a leader that never hands over to the preferred replica is found
     LeaderReturns rule{cluster.evidence(), returning(Duration{1'000'000'000})};
     std::int64_t const back_at = GENERATE(0, 5, 8);  // seconds; 0: never
     for (std::int64_t second = 1; second <= 12; ++second) {
-        rule.look(2, orders, second != back_at, leader_clock_at(second), 3);
+        rule.look(2, PartitionId{}, second != back_at, leader_clock_at(second), 3);
     }
 
     // After three transfers the bound is eight times the wait and an election timeout; a break
@@ -40,7 +38,7 @@ TEST_CASE("L10: only earlier transfers allow a longer wait", "[sim]") {
     LeaderReturns rule{cluster.evidence(), returning(Duration{1'000'000'000})};
     std::uint64_t const transfers = GENERATE(0U, 1U, 100U);
     for (std::int64_t second = 1; second <= 3; ++second) {
-        rule.look(2, orders, true, leader_clock_at(second), transfers);
+        rule.look(2, PartitionId{}, true, leader_clock_at(second), transfers);
     }
 
     CHECK(cluster.fired("L10") == (transfers == 0));
@@ -51,13 +49,13 @@ TEST_CASE("L10: leaders of other terms and brokers that went down begin anew", "
     LeaderReturns rule{cluster.evidence(), returning(Duration{1'000'000'000})};
     for (std::int64_t second = 1; second <= 40; ++second) {
         std::uint32_t const node = 2 + static_cast<std::uint32_t>(second / 8 % 2);
-        rule.look(node, orders, true, leader_clock_at(second), 3);
-        rule.look(5 - node, orders, false, leader_clock_at(second), 3);
+        rule.look(node, PartitionId{}, true, leader_clock_at(second), 3);
+        rule.look(5 - node, PartitionId{}, false, leader_clock_at(second), 3);
     }
     for (std::int64_t second = 1; second <= 40; ++second) {
-        rule.look(2, orders, true, leader_clock_at(second), 3);
+        rule.look(2, PartitionId{}, true, leader_clock_at(second), 3);
         if (second % 8 == 0) {
-            rule.on_down(2);
+            rule.on(ProcessEnded{2});
         }
     }
 
@@ -67,14 +65,15 @@ TEST_CASE("L10: leaders of other terms and brokers that went down begin anew", "
 TEST_CASE("L10: the rule looks at leaders that are not the preferred replica", "[sim]") {
     WatchedCluster cluster{3, 0, 3};
     LeaderReturns off{cluster.evidence(), returning(Duration{})};
-    LeaderReturns on{cluster.evidence(), returning(Duration{1'000'000'000})};
+    LeaderReturns active{cluster.evidence(), returning(Duration{1'000'000'000})};
     std::uint32_t const leader = GENERATE(1U, 2U);  // n1 is the preferred replica
     cluster.elect(leader);
     cluster.heartbeat(leader);
 
-    off.on_step(leader, cluster.node(leader), leader_clock_at(1));
+    PartitionStepped const step{leader, cluster.node(leader), PartitionId{}, leader_clock_at(1)};
+    off.on(step);
     CHECK(cluster.violations.checks().of(Rule::l10) == 0);
-    on.on_step(leader, cluster.node(leader), leader_clock_at(1));
+    active.on(step);
     CHECK(cluster.violations.checks().of(Rule::l10) == (leader == 1 ? 0U : 1U));
 }
 

@@ -15,7 +15,7 @@ struct Polled : Answering {
     Scheduler scheduler{1};
     VirtualNetwork network{
         1, 1, 1, Distribution::fixed(100'000), Distribution::fixed(100'000), scheduler};
-    LongPolls polls{evidence(), network};
+    LongPolls polls{evidence(&network)};
     RequestTag tag;
 
     explicit Polled(std::int64_t from) {
@@ -31,13 +31,19 @@ struct Polled : Answering {
         tag.fetch_offset = from;
         connection().expected.push_back(tag);
         ++connection().arrived;
-        polls.on_arrival(1, 0, tag);
+        polls.on(RequestArrived{1, 0, tag});
     }
     void answer_first() {
         connection().expected.pop_front();
         --connection().arrived;
     }
-    void step_over(Time clock) { polls.on_step_over(1, node(1), clock); }
+    void step_over(Time clock) {
+        polls.on(StepEnded{1, node(1), broker::DeadlineReached{}, clock});
+    }
+    void answer(std::uint64_t bytes, Time clock) {
+        polls.on(Answered{
+            1, node(1), tag, {.found_nothing = bytes == 0, .fetched_bytes = bytes}, clock});
+    }
 };
 
 protocol::ProduceResponse two_parts(protocol::KafkaError second) {
@@ -88,10 +94,10 @@ TEST_CASE("B18: a fetch waits although its time is over", "[sim]") {
 
 TEST_CASE("B18: an answer without a record comes before the time is over", "[sim]") {
     Polled bench{2};
-    bench.polls.on_empty_answer(1, bench.tag, bench.tag.wait_ends);
+    bench.answer(0, bench.tag.wait_ends);
     CHECK(bench.fired_all().empty());
 
-    bench.polls.on_empty_answer(1, bench.tag, bench.tag.wait_ends - Duration{1});
+    bench.answer(0, bench.tag.wait_ends - Duration{1});
 
     CHECK(bench.fired_all() == "B18");
 }
@@ -106,15 +112,15 @@ TEST_CASE("B18: a fetch that waits for many bytes", "[sim]") {
 
     constexpr std::uint64_t few = 1000;  // more than the record has: it is all that there is
     SECTION("is not to be answered with few") {
-        bench.polls.on_records(1, bench.node(1), bench.tag, few, now);
+        bench.answer(few, now);
         CHECK(bench.fired_all() == "B18");
     }
     SECTION("unless its time is over") {
-        bench.polls.on_records(1, bench.node(1), bench.tag, few, bench.tag.wait_ends);
+        bench.answer(few, bench.tag.wait_ends);
         CHECK(bench.fired_all().empty());
     }
     SECTION("or more is there than one answer holds") {
-        bench.polls.on_records(1, bench.node(1), bench.tag, 1, now);
+        bench.answer(1, now);
         CHECK(bench.fired_all().empty());
     }
 }
@@ -127,7 +133,7 @@ TEST_CASE("B18: a leader that missed the deletion of its partition serves a fetc
     SECTION("its records are not counted") {
         bench.step_over(now);
         bench.tag.min_bytes = 4096;
-        bench.polls.on_records(1, bench.node(1), bench.tag, 1000, now);
+        bench.answer(1000, now);
         CHECK(bench.fired_all().empty());
     }
     SECTION("its time is still checked") {

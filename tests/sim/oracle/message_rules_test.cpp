@@ -1,6 +1,9 @@
 // Tests of the rules about messages between brokers: each fires on a message that may not be sent
 // yet, and not once it may.
+#include "sim/oracle/event_stream.h"
+#include "sim/oracle/invariants/append_bytes.h"
 #include "sim/oracle/invariants/quorum_contact.h"
+#include "sim/oracle/invariants/repeated_appends.h"
 #include "tests/sim/clients/answering.h"
 
 namespace brokersim {
@@ -21,8 +24,32 @@ Bytes datagram(Message message) {
     return bytes;
 }
 
-void leaves(WatchedCluster& cluster, std::uint32_t node, const Message& message) {
-    cluster.messages.on_datagram(node, datagram(message), Time{});
+void leaves(WatchedCluster& cluster, std::uint32_t node, Message message) {
+    message.from = BrokerId{1};
+    cluster.messages.on(AnyMessageSent{node, PartitionId{0}, message, Time{}});
+}
+
+/// n1 sends it to n2 in term 1.
+template <MessageKind kind>
+void leader_sends(RepeatedAppends& appends, std::uint64_t index, std::uint32_t count, Time now) {
+    Message const message{.kind = kind,
+                          .from = BrokerId{1},
+                          .to = BrokerId{2},
+                          .term = Term{1},
+                          .index = LogIndex{index},
+                          .count = count};
+    appends.on(MessageSent<kind>{{1, PartitionId{0}, message, now}});
+}
+
+void follower_replies(RepeatedAppends& appends, const broker::Replica& leader, std::uint64_t index,
+                      bool reject, Time now) {
+    Message const reply{.kind = MessageKind::append_reply,
+                        .from = BrokerId{2},
+                        .to = BrokerId{1},
+                        .term = Term{1},
+                        .reject = reject,
+                        .index = LogIndex{index}};
+    appends.on(ReplyHandled<MessageKind::append_reply>{{1, leader, reply, now}});
 }
 
 /// The appends of one leader to one follower, and the replies.
@@ -33,24 +60,10 @@ struct Follower {
     Time now{1};
 
     void append(std::uint64_t behind, std::uint32_t count) {
-        appends.on_append(PartitionId{0},
-                          Message{.kind = MessageKind::append,
-                                  .from = BrokerId{1},
-                                  .to = BrokerId{2},
-                                  .term = Term{1},
-                                  .index = LogIndex{behind},
-                                  .count = count},
-                          now);
+        leader_sends<MessageKind::append>(appends, behind, count, now);
     }
     void reply(std::uint64_t index, bool reject) {
-        appends.on_reply(PartitionId{0},
-                         Message{.kind = MessageKind::append_reply,
-                                 .from = BrokerId{2},
-                                 .to = BrokerId{1},
-                                 .term = Term{1},
-                                 .reject = reject,
-                                 .index = LogIndex{index}},
-                         LogIndex{}, now);
+        follower_replies(appends, cluster.replica(1), index, reject, now);
     }
 };
 
@@ -120,12 +133,14 @@ TEST_CASE("R11: a vote is refused to a candidate whose log is long enough", "[si
     REQUIRE(cluster.replica(2).raft().term() == Term{9});
     REQUIRE(cluster.replica(2).raft().ballot().hard_state().vote == BrokerId{});
 
-    cluster.messages.on_vote_request(2, cluster.replica(2), ask);
+    cluster.messages.on(
+        MessageHandled<MessageKind::vote>{2, cluster.replica(2), {.message = ask}, Time{}});
     CHECK(cluster.fired_all().empty());  // that log was empty
 
     ask.index = LogIndex{1};
     ask.log_term = Term{1};
-    cluster.messages.on_vote_request(2, cluster.replica(2), ask);
+    cluster.messages.on(
+        MessageHandled<MessageKind::vote>{2, cluster.replica(2), {.message = ask}, Time{}});
 
     CHECK(cluster.fired("R11"));
 }
@@ -154,9 +169,11 @@ TEST_CASE("R26: a leader goes on though no quorum answers it", "[sim]") {
         for (int i = 0; i < beats; ++i) {
             cluster.heartbeat(1);
             if (is_heard) {
-                contact.on_answer(1, cluster.replica(1), {BrokerId{2}, cluster.truth.disk_of(2)});
+                Message reply{.from = BrokerId{2}};
+                reply.from_disk = cluster.truth.disk_of(2);
+                contact.on(AnyReplyHandled{1, cluster.replica(1), reply, Time{}});
             } else {
-                contact.on_step(1, cluster.replica(1));
+                contact.on(LeaderStepped{1, cluster.replica(1)});
             }
         }
 
@@ -210,7 +227,7 @@ TEST_CASE("R16: a vote request that names an entry which may be lost", "[sim]") 
 TEST_CASE("R16: bytes that are not a message", "[sim]") {
     WatchedCluster cluster{0, 1, 1};
 
-    cluster.messages.on_datagram(1, Bytes(5), Time{});
+    EventStream{cluster.evidence(), broker::Tuning{}, cluster.raft}.on_datagram(1, Bytes(5));
 
     CHECK(cluster.fired("R16"));
 }
@@ -245,11 +262,7 @@ TEST_CASE("L5: a leader repeats the entries behind a snapshot", "[sim]") {
     link.append(2, 6);
     bool const is_sent = GENERATE(true, false);
     if (is_sent) {
-        link.appends.on_snapshot(PartitionId{0}, Message{.kind = MessageKind::snapshot,
-                                                         .from = BrokerId{1},
-                                                         .to = BrokerId{2},
-                                                         .term = Term{1},
-                                                         .index = LogIndex{4}});
+        leader_sends<MessageKind::snapshot>(link.appends, 4, 0, link.now);
         link.reply(4, false);
     }
 
@@ -264,29 +277,17 @@ TEST_CASE("L5: a leader sends old entries one by one, though several fit", "[sim
     for (int i = 0; i < 16; ++i) {
         cluster.produce(1, "a");
     }
-    cluster.settle();
+    bool const is_stored = GENERATE(false, true);  // else the leader cannot read them back
+    cluster.settle_but(is_stored ? 0 : 1);
     // In 200 bytes there is room for two of these batches, but not for their frames.
     broker::Tuning tuning;
     tuning.raft.max_append_bytes = GENERATE(1U, 200U, 1000U);
     bool const fit = tuning.raft.max_append_bytes == 1000;
     RepeatedAppends appends{cluster.evidence(), tuning};
-    bool const is_stored = GENERATE(false, true);  // else the leader cannot read them back
-    appends.on_reply(PartitionId{0},
-                     Message{.kind = MessageKind::append_reply,
-                             .from = BrokerId{2},
-                             .to = BrokerId{1},
-                             .term = Term{1}},
-                     LogIndex{is_stored ? 16U : 1U}, Time{1});
+    follower_replies(appends, cluster.replica(1), 0, false, Time{1});
     for (std::uint64_t behind = 0; behind < 10; ++behind) {
         CHECK(cluster.fired_all().empty());
-        appends.on_append(PartitionId{0},
-                          Message{.kind = MessageKind::append,
-                                  .from = BrokerId{1},
-                                  .to = BrokerId{2},
-                                  .term = Term{1},
-                                  .index = LogIndex{behind},
-                                  .count = 1},
-                          Time{1});
+        leader_sends<MessageKind::append>(appends, behind, 1, Time{1});
         if (cluster.fired("L5")) {
             break;
         }
@@ -331,8 +332,8 @@ TEST_CASE("R26: a leader tells a node to campaign that lacks its last entry", "[
         cluster.settle();
         broker::Fact stepped_down{broker::FactKind::stepped_down};
         stepped_down.term = Term{1};
-        cluster.messages.on_stepping_down(1, stepped_down);
-        cluster.messages.on_down(1);
+        cluster.messages.on(SteppingDown{1, stepped_down});
+        cluster.messages.on(ProcessEnded{1});
         cluster.cut(3);
         cluster.produce(1, "b");
         cluster.settle();
@@ -348,8 +349,8 @@ TEST_CASE("R26: a leader without the votes of a quorum", "[sim]") {
     cluster.elect(1);
     CHECK_FALSE(cluster.fired("R26"));
 
-    MessageRules without_votes{cluster.evidence(), broker::Tuning{}};
-    without_votes.on_leader(1, cluster.replica(1), LogIndex{});
+    MessageRules without_votes{cluster.evidence()};
+    without_votes.on(BecameLeader{1, cluster.replica(1), Time{}});
 
     CHECK(cluster.fired("R26"));
 }
@@ -367,11 +368,11 @@ TEST_CASE("L5: each reply permits one window of bytes, in messages of bounded si
         .kind = MessageKind::append, .from = BrokerId{1}, .to = BrokerId{2}, .term = Term{1}};
     auto const send = [&](std::size_t entries) {
         sent.entries.assign(entries, {Term{1}, false, payload});
-        rule.on_sent(PartitionId{0}, sent);
+        rule.on(PayloadSent{PartitionId{0}, sent});
     };
     send(2);
     send(2);
-    rule.on_heard(PartitionId{0}, BrokerId{1}, BrokerId{2});
+    rule.on(DatagramArrived{1, {BrokerId{2}, datagram({})}, Time{}});
     send(2);
     CHECK(cluster.fired_all().empty());
 

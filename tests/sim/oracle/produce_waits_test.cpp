@@ -14,7 +14,7 @@ struct Waited : Answering {
     VirtualNetwork network{
         1, 1, 1, Distribution::fixed(100'000), Distribution::fixed(100'000), scheduler};
     Duration const longest{1'000'000'000};  // as the broker allows
-    ProduceWaits waits{evidence(), network, longest};
+    ProduceWaits waits{evidence(&network), {.broker = {.request_timeout = longest}}};
     Time const arrived{3600'000'000'000};
 
     void arrive(Duration max_wait, std::int16_t acks = -1) {
@@ -26,9 +26,13 @@ struct Waited : Answering {
         Connection& connection = network.connections().at(0);
         connection.expected.push_back(tag);
         ++connection.arrived;
-        waits.on_arrival(1, 0, tag);
+        waits.on(RequestArrived{1, 0, tag});
     }
-    void step_over(Time clock, bool has_woken) { waits.on_step_over(1, node(1), clock, has_woken); }
+    void step_over(Time clock, bool has_woken) {
+        broker::Event const cause =
+            has_woken ? broker::Event{broker::DeadlineReached{}} : broker::ConnectionClosed{};
+        waits.on(StepEnded{1, node(1), cause, clock});
+    }
 };
 
 }  // namespace

@@ -15,8 +15,8 @@ WatchedCluster::WatchedCluster(std::uint32_t clustered, std::uint32_t islands,
       losses{clustered + islands, 1, broker::Durability::fsync, truth},
       logs{judged_topics_},
       raft{evidence(), broker::Tuning{.broker = {.retention_bytes = judged_bytes}}},
-      beliefs{evidence(), false},
-      messages{evidence(), broker::Tuning{}},
+      beliefs{evidence(), broker::Tuning{}},
+      messages{evidence()},
       send{evidence(), broker::Tuning{}} {
     for (std::uint32_t host = 1; host <= clustered + islands; ++host) {
         auto fresh = std::make_unique<Machine>();
@@ -61,7 +61,7 @@ void WatchedCluster::boot(std::uint32_t host) {
 
 void WatchedCluster::restart(std::uint32_t host) {
     raft.on_down(machine(host).name);
-    beliefs.on_down(machine(host).name);
+    beliefs.on(ProcessEnded{machine(host).name});
     if (machine(host).disk->pending() > 0) {
         (void)machine(host).disk->crash_process();
     }
@@ -79,11 +79,11 @@ void WatchedCluster::step(std::uint32_t host, broker::Event const& event) {
     machine.node->step(broker::Instant{now_, now_}, event);
     for (broker::Fact const& fact : machine.node->facts()) {
         if (fact.kind == broker::FactKind::stepped_down) {
-            messages.on_stepping_down(machine.name, fact);
+            messages.on(SteppingDown{machine.name, fact});
         }
     }
     raft.on_step(machine.name, *machine.node, now_, damage_met_);
-    beliefs.on_step(machine.name, *machine.node->replica(PartitionId{0}));
+    beliefs.on(ReplicaHadInput{machine.name, *machine.node->replica(PartitionId{0})});
 }
 
 void WatchedCluster::complete_one(std::uint32_t host) {
@@ -104,7 +104,12 @@ bool WatchedCluster::deliver(std::uint32_t from) {
         bool const lost = effect.kind != Effect::Kind::datagram || !machine.clustered ||
                           from == cut_ || effect.to + 1 == cut_;
         if (!lost) {
-            messages.on_datagram(from, effect.bytes, now_);
+            broker::raft::Received sent;
+            if (!broker::is_notice(effect.bytes) &&
+                broker::raft::decode(ByteSpan{effect.bytes}.subspan(broker::datagram_header_bytes),
+                                     sent)) {
+                messages.on(AnyMessageSent{from, PartitionId{0}, sent.message, now_});
+            }
             step(effect.to + 1, broker::DatagramReceived{broker::BrokerId{from}, effect.bytes});
         }
     }

@@ -46,7 +46,9 @@ public:
     void settle_but(std::uint32_t host);
     [[nodiscard]] VirtualDisk& disk(std::uint32_t host) { return machine(host).disk->disk; }
     [[nodiscard]] broker::Topics const& topics() const { return judged_topics_; }
-    [[nodiscard]] Evidence evidence() { return {judged_topics_, truth, losses, logs, violations}; }
+    [[nodiscard]] Evidence evidence(const VirtualNetwork* network = nullptr) {
+        return {judged_topics_, truth, losses, logs, violations, nullptr, network};
+    }
     /// Datagrams from and to this host are lost from now on; 0: no host.
     void cut(std::uint32_t host) { cut_ = host; }
     /// Messages that this host sends as a leader stay in flight and arrive late.
