@@ -19,6 +19,9 @@ struct Found {
     LogEnd end;
     broker::Term term;
     bool is_sound = false;
+    /// The start has noticed damage. A replica that takes it for a torn tail may be unsound, too:
+    /// it is fenced if it has lost the entry of a forced election.
+    bool is_damaged = false;
     bool has_peers = false;
     bool needs_votes = false;  // of a peer, to be elected
 };
@@ -35,8 +38,10 @@ std::optional<Found> look_at(Operator& op, const DiskImage& files, PartitionId p
     }
     const broker::raft::Raft& raft = replica->raft();
     auto const is_peer = [&](const broker::Member& member) { return member.id != op.plan.target; };
-    return Found{LogEnd::of(*replica), raft.term(),
+    return Found{LogEnd::of(*replica),
+                 raft.term(),
                  raft.ballot().can_vote() && !raft.election().is_fenced(),
+                 !raft.ballot().can_vote(),
                  std::ranges::any_of(raft.configuration().members(), is_peer),
                  !raft.configuration().is_quorum(std::not_fn(is_peer))};
 }
@@ -87,7 +92,7 @@ public:
         }
         std::string const how = damage_file(files, name, op_.random);
         std::optional<Found> const found = look_at(op_, files, partition_);
-        if (found && found->is_sound) {
+        if (found && !found->is_damaged) {
             return false;
         }
         op_.tell("{}", how);
