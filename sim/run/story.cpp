@@ -3,6 +3,7 @@
 
 #include "broker_core/protocol/frame.h"
 #include "broker_core/protocol/produce.h"
+#include "faults/kinds.h"
 #include "sim/clients/request_parts.h"
 #include "sim/faults/fault_engine.h"
 
