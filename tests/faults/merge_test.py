@@ -40,6 +40,7 @@ int result(int first,
 """
 MAIN = """#include <cstdio>
 #include <cstdlib>
+#include <string_view>
 int result(int, int);
 namespace brokersim {
 bool is_planted(std::string_view name) { return name == std::getenv("BUG"); }
