@@ -10,7 +10,7 @@ namespace brokersim::reports {
 
 /// The discovery curves, and whether a longer campaign would find more.
 void write_discovery(Document& document, const Summary& summary);
-/// What the runs reached and checked, and what they never did.
+/// Writes the probes, lines, rules and faults that the runs covered, and those that they missed.
 void write_coverage(Document& document, const Summary& summary);
 
 /// The meaning of a probe, its name, and its line in the sources if that is known.

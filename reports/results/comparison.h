@@ -37,7 +37,7 @@ double failures_expected(const BugRates& rates);
 /// Below this chance, reports say that a bug has come or gone.
 inline constexpr double coincidence_max = 0.01;
 
-/// What a campaign passes on about a bug.
+/// The record of a bug that a campaign passes on to the next.
 struct BugRecord {
     BugMarks marks;
     std::string title;
@@ -59,7 +59,7 @@ struct PreviousCampaign {
     std::map<std::string, std::uint64_t> runs;  // by scenario
     std::vector<BugRecord> bugs;                // those that it saw or carried on
     ProbesByScenario probes;
-    /// Of a guided campaign: the functions that no run entered, each as "FILE FUNCTION".
+    /// The functions that no run entered, each as "FILE FUNCTION". Only a guided campaign knows.
     std::optional<std::set<std::string>> never_entered;
 };
 

@@ -98,7 +98,7 @@ private:
         return rows_if([&](const Row& row) { return symptoms.contains(row.finding.row.symptom); });
     }
 
-    /// Of several entries that fit a row, the one that expires last counts. Returns the unused
+    /// Gives each row the fitting entry that expires last. Returns the unused
     /// ones.
     std::vector<KnownFinding> match_known() {
         std::vector<KnownFinding> unused;

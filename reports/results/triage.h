@@ -16,7 +16,7 @@
 
 namespace brokersim::reports {
 
-/// What a campaign knows of failures before it runs.
+/// The known findings and the previous campaign, with which triage compares the failures.
 struct Background {
     std::vector<KnownFinding> known;
     std::string today;  // "2026-03-31"

@@ -10,7 +10,7 @@
 
 namespace brokersim {
 
-/// What is wrong with a partition in the answer of this broker; nullptr: nothing.
+/// Describes the flaw of a partition in this broker's answer; nullptr if it has none.
 const char* metadata_flaw(const broker::protocol::MetadataResponse& answer,
                           const broker::protocol::MetadataPartition& named, std::int32_t broker);
 
