@@ -3,6 +3,7 @@
 // CHECK_KEPT: the same, on the assumption that no quorum lost entries that it had synced. If more
 // disks revert to an older state than the cluster tolerates, stopping is the correct reaction and
 // no bug.
+// CHECK_RULE: a CHECK that the simulator reports under the id of a rule (docs/reference/rules.md).
 #pragma once
 
 #include <cstdint>
@@ -16,7 +17,8 @@ struct CheckFailure {
     int line;
     const char* function;
     const char* condition;
-    bool takes_quorum = false;  // from CHECK_KEPT
+    bool takes_quorum = false;   // from CHECK_KEPT
+    const char* rule = nullptr;  // from CHECK_RULE
 };
 
 /// Called on a failed CHECK. It must not return: it throws to a host that can discard the node, or
@@ -45,3 +47,9 @@ CheckHandler set_thread_check_handler(CheckHandler handler);
 
 #define CHECK(condition) BROKER_CHECK(condition, false)
 #define CHECK_KEPT(condition) BROKER_CHECK(condition, true)
+#define CHECK_RULE(rule, condition)                                                          \
+    do {                                                                                     \
+        if (!(condition)) [[unlikely]] {                                                     \
+            ::broker::check_failed({__FILE__, __LINE__, __func__, #condition, false, rule}); \
+        }                                                                                    \
+    } while (false)
