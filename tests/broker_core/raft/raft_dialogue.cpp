@@ -92,6 +92,10 @@ std::string Dialogue::run(test::Command const& command) {
         ByteSpan const bytes = as_bytes(state);
         node.raft->compact(node.raft->snapshot_at(index, Bytes{bytes.begin(), bytes.end()}));
         sync_log(node_of(command));
+    } else if (name == "compactable") {
+        std::uint32_t const id = node_of(command);
+        say(fmt::format("{}: compactable {}", id,
+                        nodes_.at(id).raft->leadership().compactable().value()));
     } else if (name == "shed") {
         Node& node = nodes_.at(node_of(command));
         node.raft->shed(node.synced, PayloadMemory{.whole_bytes = 0});

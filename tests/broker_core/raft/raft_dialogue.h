@@ -24,6 +24,7 @@
 //                       and the one among nodes with disk space
 //   read N id=K         the leader is asked for a read index
 //   compact N index=I   a snapshot replaces the entries up to I, on disk too
+//   compactable N       how far its followers allow N to compact
 //   shed N              N keeps only the headers of committed, stored entries in memory
 //   read-back N         its disk answers with the entries that N asked for first
 //   members N           the current configuration

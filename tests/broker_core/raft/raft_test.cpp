@@ -229,6 +229,19 @@ TEST_CASE("raft: a learner campaigns when its log is the newest and others need 
     run_story("learner_but_needed.txt");
 }
 
+TEST_CASE("raft: a snapshot and the entries behind it stay until their follower has caught up",
+          "[raft]") {
+    run_story("snapshot_keeps_log.txt");
+}
+
+TEST_CASE("raft: a lagging follower gets entries as fast as it confirms them", "[raft]") {
+    run_story("catch_up.txt");
+}
+
+TEST_CASE("raft: a leader goes back once a gap has lasted for half a heartbeat", "[raft]") {
+    run_story("lasting_gap.txt");
+}
+
 TEST_CASE("raft: older entries of a new leader commit only with an entry of its own term",
           "[raft]") {
     Member const self{BrokerId{1}, DiskUuid{}};
