@@ -1,7 +1,8 @@
 // Bugs: clusters the failures of one campaign by their probable cause.
 //
-// Failures with the same first symptom are one bug. The first symptom is the mechanism that the
-// run's post-mortem found (sim/oracle/post_mortem/mechanism.h), or else the first violated rule.
+// Failures with the same first symptom are one bug. The first symptom is the first difference
+// between a broker and the model (sim/oracle/post_mortem/mechanism.h), or else the first violated
+// rule.
 // Which symptom of a bug comes first varies between runs, and the others often follow in the same
 // run. So two clusters are merged as well. With L the larger cluster and S the smaller, they merge
 // if
@@ -15,7 +16,7 @@
 //      them do and S is at most 1/3 as large; or
 //   6. S is at most half as large as L and resembles nothing, and 3/4 of L's runs resemble S's
 //      symptom: S is the general form of L's mechanism.
-// A run "resembles" the other mechanisms that could also explain its first violation.
+// A run "resembles" the other differences at its first violation.
 //
 // A frequent bug can therefore hide a rare one with the same symptom until it is fixed. Lists of
 // findings still name every signature.

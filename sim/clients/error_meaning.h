@@ -10,6 +10,12 @@ namespace brokersim {
 /// (KAFKA-13574).
 [[nodiscard]] bool definitely_not_appended(broker::protocol::KafkaError error);
 
+/// Whether an answer with this code tells a producer that its batch is stored.
+[[nodiscard]] constexpr bool is_success(broker::protocol::KafkaError error) {
+    using broker::protocol::KafkaError;
+    return error == KafkaError::none || error == KafkaError::duplicate_sequence_number;
+}
+
 /// Whether this error tells a reader that another broker may lead the partition.
 [[nodiscard]] constexpr bool means_stale_leader(broker::protocol::KafkaError error) {
     using broker::protocol::KafkaError;

@@ -20,18 +20,10 @@ struct DiskAnswers {
         std::uint64_t missing;
     };
 
-    struct Read {
-        std::string name;
-        std::uint64_t offset;
-        std::uint64_t end;
-    };
-
     std::vector<ShortWrite> short_writes;            // those that the process has not completed yet
     std::optional<DiskOperation::Kind> first_error;  // the first write or sync with an I/O error
     /// Inode and offset of the last write that failed for lack of space, until it is retried.
     std::optional<std::pair<std::uint32_t, std::uint64_t>> refused_write;
-    bool last_is_log_sync = false;  // the last completed operation was a sync of a log file
-    std::optional<Read> last_read;  // set if the last completed operation was a read
 
     /// end: the file offset at which the complete write would have ended.
     void note_write(const DiskOperation& write, std::uint64_t end, const broker::DiskDone& done) {

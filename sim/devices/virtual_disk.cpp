@@ -193,11 +193,6 @@ DiskDone VirtualDisk::complete(std::uint32_t slot) {
     std::uint64_t const end = op.offset + op.data.size();
     DiskDone done = runner_.complete(op);
     DiskAnswers& answers = faults_.answers;
-    answers.last_is_log_sync = op.kind == Kind::sync && !files_.contents().at(op.inode).spared;
-    answers.last_read.reset();
-    if (op.kind == Kind::read) {
-        answers.last_read = DiskAnswers::Read{std::move(op.from), op.offset, op.offset + op.length};
-    }
     if (done.outcome == DiskOutcome::io_error && (op.is_write() || op.kind == Kind::sync)) {
         answers.first_error = answers.first_error.value_or(op.kind);
     }

@@ -9,7 +9,7 @@
 // CockroachDB and TiKV (recovery from loss of quorum).
 #include "sim/faults/active_fault.h"
 #include "sim/oracle/disk_truth.h"
-#include "sim/oracle/invariants/quorum.h"
+#include "sim/oracle/model/quorum.h"
 
 #include <algorithm>
 

@@ -26,7 +26,8 @@ constexpr std::array<std::string_view, 8> required = {"id",    "title",   "story
                                                       "needs", "trigger", "detectors", "tier"};
 constexpr std::array<std::string_view, 2> optional = {"budget", "scenario"};
 constexpr std::array<std::string_view, 4> joined = {"title", "story", "source", "trigger"};
-constexpr std::array tiers = {Tier::smoke, Tier::nightly, Tier::directed, Tier::impossible};
+constexpr std::array tiers = {Tier::smoke, Tier::nightly, Tier::directed, Tier::dialogue,
+                              Tier::impossible};
 
 using Keys = std::map<std::string, std::string, std::less<>>;
 
@@ -85,7 +86,8 @@ std::string fill(PatchFile& patch, Keys& keys, Origin origin) {
         auto const at = std::find_if(tiers.begin(), tiers.end(),
                                      [&](Tier one) { return name_of(one) == tier; });
         if (at == tiers.end()) {
-            return fmt::format("tier {} is not one of smoke, nightly, directed, impossible", tier);
+            return fmt::format(
+                "tier {} is not one of smoke, nightly, directed, dialogue, impossible", tier);
         }
         patch.tier = *at;
     }
@@ -155,6 +157,8 @@ std::string_view name_of(Tier tier) {
             return "nightly";
         case Tier::directed:
             return "directed";
+        case Tier::dialogue:
+            return "dialogue";
         case Tier::impossible:
             return "impossible";
     }

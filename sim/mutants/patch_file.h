@@ -19,9 +19,10 @@
 namespace brokersim {
 
 /// How reliably a bug must be found. smoke: within its budget in every campaign, at every change.
-/// directed: the same, but nightly. nightly: in four of five campaigns of the swarm. impossible:
-/// the broker's design rules the bug out; it is not measured.
-enum class Tier : std::uint8_t { smoke, nightly, directed, impossible };
+/// directed: the same, but nightly. nightly: in four of five campaigns of the swarm. dialogue: a
+/// mistake of policy that breaks no promise; a dialogue test finds it, and no seed. impossible: the
+/// broker's design rules the bug out.
+enum class Tier : std::uint8_t { smoke, nightly, directed, dialogue, impossible };
 std::string_view name_of(Tier tier);
 
 struct PatchFile {
@@ -43,6 +44,9 @@ struct PatchFile {
     std::string target;                   // the source that it changes
 
     [[nodiscard]] bool is_catalogued() const { return !id.empty(); }
+    [[nodiscard]] bool is_found_by_seeds() const {
+        return tier != Tier::dialogue && tier != Tier::impossible;
+    }
     /// Seeds per campaign; default 10, or 10,000 in the nightly tier.
     [[nodiscard]] std::uint64_t seeds_max() const;
 };

@@ -285,8 +285,11 @@ tl::expected<std::vector<PatchFile>, ExitCode> select(const std::vector<PatchFil
                 return patch.id == word || patch.name == word;
             });
         bool const in_tier = tier == "all" || tier == name_of(patch.tier);
-        if (named && in_tier && patch.tier != Tier::impossible && !only_outside) {
+        if (named && in_tier && patch.is_found_by_seeds() && !only_outside) {
             chosen.push_back(patch);
+        } else if (named && patch.tier == Tier::dialogue && !command.wanted.empty()) {
+            say(fmt::format("brokersim: no seed finds {}; the dialogue test {} does\n", patch.id,
+                            patch.detectors.empty() ? "" : patch.detectors.front()));
         } else if (named && !in_tier && !command.wanted.empty()) {
             say(fmt::format("brokersim: --tier {} leaves out {}, whose tier is {}\n", tier,
                             patch.id, name_of(patch.tier)));

@@ -98,9 +98,6 @@ void DiskTruth::file_created(std::uint32_t node, std::uint32_t inode, std::strin
     entry.segment = parsed->segment;
     entry.is_base = parsed->base != LogIndex{};
     entry.is_state = parsed->segment == SegmentId{} && !entry.is_base;
-    if (entry.is_base) {
-        replica(node, entry.partition).log.files().newest_base_begun = parsed->base;
-    }
 }
 
 void DiskTruth::file_reopened(std::uint32_t node, std::uint32_t inode, std::string_view name) {

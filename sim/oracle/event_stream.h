@@ -1,16 +1,14 @@
-// EventStream: decodes what brokers do into typed events (events.h), once, and publishes them to
-// the checkers that the table of rules names (reports/terms/rule_table.h).
+// EventStream: decodes what brokers do into typed events (events.h), once. It keeps the model
+// current, and publishes the events to the checkers that reports/terms/rule_table.h names.
 #pragma once
 
-#include "sim/devices/connection.h"
 #include "sim/oracle/invariants/checker.h"
 
-#include <cstdint>
 #include <memory>
 
 namespace brokersim {
 
-class RaftInvariants;
+struct Stream;
 
 struct BrokerStep {
     const broker::Event& event;
@@ -20,29 +18,48 @@ struct BrokerStep {
     Time late_deadline = Time::never();  // the deadline of the next timer, if a fault delays it
 };
 
+/// What an answer promises to a client about everything up to an offset.
+struct Promise {
+    PartitionId partition;
+    Told end;                   // behind the last record that it covers
+    bool is_watermark = false;  // else an acknowledgement with acks=all
+};
+
+struct DecodedResponse {
+    std::uint32_t stored = 0;  // the number of batches that it acknowledges
+    std::vector<Promise> promises;
+};
+
+/// The term of a partition at a broker that serves it; else -1.
+[[nodiscard]] std::int64_t term_at(const broker::Node& broker, PartitionId partition);
+
 /// Nodes are numbered from 1.
 class EventStream {
 public:
-    /// logs: keeps evidence.logs current, and gets the facts of each step before the checkers.
-    EventStream(const Evidence& evidence, const broker::Tuning& tuning, RaftInvariants& logs);
+    /// model: that of the evidence.
+    EventStream(const Evidence& evidence, Model& model);
     EventStream(const EventStream&) = delete;
     EventStream& operator=(const EventStream&) = delete;
     ~EventStream();
 
-    void on_request(const RequestArrived& arrival);
-    void on_step(std::uint32_t node, const broker::Node& broker, const BrokerStep& step);
+    /// A client makes a request: notes what clients have been told so far.
+    void on_request(RequestTag& request) const;
+    /// Returns the partitions whose committed log a leader has replaced, after a legal loss.
+    const std::vector<PartitionId>& on_step(std::uint32_t node, const broker::Node& broker,
+                                            const BrokerStep& step);
     /// A datagram of the last step leaves.
     void on_datagram(std::uint32_t node, ByteSpan datagram);
-    /// A response of the last step leaves. payload: without its length.
-    void on_response(std::uint32_t node, const broker::Node& broker, const RequestTag& request,
-                     ByteSpan payload, const ResponseSummary& summary);
-    /// The messages of the last step have left, and the process goes on.
-    void on_step_over(std::uint32_t node, const broker::Node& broker, const broker::Event& cause);
+    /// A response of the last step leaves. payload: without its length. The result is valid until
+    /// the next one.
+    const DecodedResponse& on_response(std::uint32_t node, const broker::Node& broker,
+                                       const RequestTag& request, ByteSpan payload);
     void on_down(std::uint32_t node);
+    /// For the events that need no decoding; event_stream.cpp lists them.
+    template <class Event>
+    void publish(const Event& event);
 
 private:
-    class Decoder;
-    std::unique_ptr<Decoder> decoder_;
+    std::unique_ptr<Stream> stream_;
 };
 
 }  // namespace brokersim

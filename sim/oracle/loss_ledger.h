@@ -7,7 +7,7 @@
 //           R12, R16, R17, B9): the node held the entry when it acknowledged it.
 //   leader  A leader may lack the entry, so the cluster may lose it (R4, R13, R17, B2), and the
 //           committed log is cut to what that leader holds. Later leaders may inherit that
-//           excuse (invariants/leader_lineage.h).
+//           excuse (model/leader_lineage.h).
 //
 //   reason                  excuses       until
 //   not_synced              copy, leader  the end of the run for the copy. For leaders until the

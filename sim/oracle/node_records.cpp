@@ -2,6 +2,7 @@
 #include "sim/oracle/node_records.h"
 
 #include "sim/clients/batch_compression.h"
+#include "sim/oracle/search_from_end.h"
 
 #include <algorithm>
 #include <array>
@@ -19,19 +20,40 @@ bool changes_voters(FaultKind kind) {
     return std::find(kinds.begin(), kinds.end(), kind) != kinds.end();
 }
 
+/// The committed entries of a deleted partition had their copies until then.
+bool has_copy(const PartitionModel& model, const InfoLog& log, LogIndex index,
+              const broker::Member& voter) {
+    return model.has_ended ? index != LogIndex{} && log.agrees(model.committed, index)
+                           : model.stores(log, index)(voter);
+}
+
+/// Behind the last record of the leader's log that the voter holds. It mostly lacks a few entries
+/// at the end.
+[[gnu::flatten]] std::int64_t shared_end(const PartitionModel& model, const InfoLog& log,
+                                         const broker::Member& voter) {
+    struct Indexes {
+        std::size_t count;
+        [[nodiscard]] std::size_t size() const { return count; }
+        LogIndex operator[](std::size_t position) const { return LogIndex{position + 1}; }
+    };
+    LogIndex const held{partition_position_from_end(
+        Indexes{log.last_index().value()},
+        [&](LogIndex index) { return has_copy(model, log, index, voter); })};
+    return log[held].end_offset;
+}
+
 }  // namespace
 
-NodeRecords::NodeRecords(const RunConfig& config, const broker::Topics& topics,
-                         const LossLedger& losses, ClusterLog& logs, Recorder& recorder)
-    : losses_{losses}, logs_{logs}, recorder_{recorder} {
+NodeRecords::NodeRecords(const RunConfig& config, const Model& model, Recorder& recorder)
+    : model_{model}, recorder_{recorder} {
     if (std::any_of(config.plan.begin(), config.plan.end(),
                     [](const Element& element) { return changes_voters(element.kind); })) {
         return;
     }
     std::size_t least = SIZE_MAX;
-    for (const broker::PartitionInfo& info : topics.partitions()) {
+    for (const PartitionModel& of : model.partitions) {
         Partition& partition = partitions_.emplace_back();
-        for (const broker::Member& member : first_configuration(topics, info.id).voters) {
+        for (const broker::Member& member : of.committed.members().voters) {
             partition.voters.push_back(Voter{member});
         }
         least = std::min(least, partition.voters.size());
@@ -43,67 +65,40 @@ NodeRecords::NodeRecords(const RunConfig& config, const broker::Topics& topics,
                        : reports::DurableEnd::leo;
 }
 
-inline bool NodeRecords::holds(const InfoLog& log, PartitionId partition, const Voter& voter,
-                               LogIndex index) const {
-    const EntryInfo* const entry = log.at(index);
-    if (logs_.has_ended(partition)) {
-        // The committed entries had their copies until the partition was deleted.
-        const EntryInfo* const truth = logs_.committed(partition).at(index);
-        return entry != nullptr && truth != nullptr && truth->chain == entry->chain;
-    }
-    return entry != nullptr && losses_.was_stored_by(voter.member, partition, index, entry->chain);
-}
-
-[[gnu::flatten]] std::int64_t NodeRecords::shared_end(const InfoLog& log, PartitionId partition,
-                                                      const Voter& voter) const {
-    // Chains are cumulative: the voter holds a prefix of this log.
-    LogIndex held;
-    LogIndex missing = log.last_index().next();
-    // It mostly lacks a few entries at the end.
-    for (std::uint64_t back = 1; back < missing.value() && held == LogIndex{}; back *= 2) {
-        LogIndex const tried{missing.value() - back};
-        (holds(log, partition, voter, tried) ? held : missing) = tried;
-    }
-    while (held.next() < missing) {
-        LogIndex const middle{(held.value() + missing.value()) / 2};
-        (holds(log, partition, voter, middle) ? held : missing) = middle;
-    }
-    return log.end_offset(held);
-}
-
 void NodeRecords::on_promise(broker::Time now, std::uint32_t node, const Promise& promise) {
-    if (partitions_.empty() || promise.end <= 0) {
+    if (partitions_.empty() || promise.end.offset <= 0) {
         return;
     }
     Partition& partition = partitions_[promise.partition.value()];
     reports::History& history = recorder_.history();
     reports::KeyId const key = recorder_.key(promise.partition.value());
-    bool const rises = promise.is_watermark && promise.end > partition.watermark;
+    bool const rises = promise.is_watermark && promise.end.offset > partition.watermark;
     if (promise.is_watermark && !rises) {
         return;
     }
-    const InfoLog& log = logs_.memory(node, promise.partition);
-    LogIndex const index = log.index_of(promise.end - 1);
+    const PartitionModel& model = model_[promise.partition];
+    const InfoLog& log = model.log_of(node);
+    LogIndex const index = log.index_of(promise.end.offset - 1);
     for (Voter& voter : partition.voters) {
-        bool const has = holds(log, promise.partition, voter, index);
-        if (has != (voter.end >= promise.end)) {
-            voter.end = shared_end(log, promise.partition, voter);
+        bool const has = has_copy(model, log, index, voter.member);
+        if (has != (voter.end >= promise.end.offset)) {
+            voter.end = shared_end(model, log, voter.member);
             history.append_to(
                 voter.ends, reports::OpKind::leo, now.nanoseconds(), key,
                 {.first = voter.end, .second = voter.end, .node = voter.member.id.value()});
         }
     }
     if (rises) {
-        partition.watermark = promise.end;
+        partition.watermark = promise.end.offset;
         history.append_to(partition.watermarks, reports::OpKind::hw, now.nanoseconds(), key,
-                          {.first = promise.end, .epoch = promise.epoch, .node = node});
+                          {.first = promise.end.offset, .epoch = promise.end.epoch, .node = node});
     }
 }
 
 void NodeRecords::on_end(broker::Time now, std::uint32_t node, const broker::Replica& replica) {
     constexpr std::uint64_t entries_max = 8;
     const broker::raft::Log& log = replica.raft().log();
-    const InfoLog& infos = logs_.memory(node, replica.partition());
+    const InfoLog& infos = model_[replica.partition()].log_of(node);
     LogIndex const last = replica.raft().commit();
     if (infos.at(last) == nullptr) {
         return;

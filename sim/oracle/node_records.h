@@ -8,8 +8,7 @@
 
 #include "scenarios/src/format/run_config.h"
 #include "sim/clients/recorder.h"
-#include "sim/oracle/invariants/send_invariants.h"
-#include "sim/oracle/loss_ledger.h"
+#include "sim/oracle/event_stream.h"
 
 #include <cstdint>
 #include <vector>
@@ -20,8 +19,7 @@ class NodeRecords {
 public:
     /// Writes to the history how many brokers must hold a record. If voters may change in the run,
     /// no number is right, and no ends are written.
-    NodeRecords(const RunConfig& config, const broker::Topics& topics, const LossLedger& losses,
-                ClusterLog& logs, Recorder& recorder);
+    NodeRecords(const RunConfig& config, const Model& model, Recorder& recorder);
 
     /// Broker `node` (from 1) is about to send this promise to a client.
     void on_promise(broker::Time now, std::uint32_t node, const Promise& promise);
@@ -40,14 +38,7 @@ private:
         reports::History::Series watermarks;
     };
 
-    [[nodiscard]] bool holds(const InfoLog& log, PartitionId partition, const Voter& voter,
-                             LogIndex index) const;
-    /// Behind the last record of the leader's log that the voter holds.
-    [[nodiscard]] std::int64_t shared_end(const InfoLog& log, PartitionId partition,
-                                          const Voter& voter) const;
-
-    const LossLedger& losses_;
-    ClusterLog& logs_;
+    const Model& model_;
     Recorder& recorder_;
     std::vector<Partition> partitions_;  // empty: no ends are written
 };

@@ -5,6 +5,7 @@
 
 #include "sim/oracle/invariants/checker.h"
 
+#include <optional>
 #include <tuple>
 #include <type_traits>
 
@@ -14,39 +15,46 @@ template <class Subscriber, class Event>
 concept SubscribesTo =
     requires(Subscriber& subscriber, const Event& event) { subscriber.on(event); };
 
-/// Each checker is constructed from the evidence and, if it takes that too, the broker's tuning.
 template <class... Checkers>
 class Subscribers {
 public:
     template <class Event>
     static constexpr bool want = (SubscribesTo<Checkers, Event> || ...);
 
-    Subscribers(const Evidence& evidence, const broker::Tuning& tuning)
-        : checkers_{make<Checkers>(evidence, tuning)...} {}
+    explicit Subscribers(const Evidence& evidence) {
+        (start(std::get<std::optional<Checkers>>(checkers_), evidence), ...);
+    }
 
     /// In the order of `Checkers`.
     template <class Event>
     void publish(const Event& event) {
-        (deliver(std::get<Checkers>(checkers_), event), ...);
+        (deliver(std::get<std::optional<Checkers>>(checkers_), event), ...);
     }
 
 private:
     template <class One>
-    static One make(const Evidence& evidence, const broker::Tuning& tuning) {
-        if constexpr (std::is_constructible_v<One, const Evidence&, const broker::Tuning&>) {
-            return One{evidence, tuning};
-        } else {
-            return One{evidence};
+    static constexpr bool is_optional = requires { &One::applies; };
+
+    template <class One>
+    static void start(std::optional<One>& checker, const Evidence& evidence) {
+        if constexpr (is_optional<One>) {
+            if (!One::applies(evidence)) {
+                return;
+            }
         }
+        checker.emplace(evidence);
     }
+
     template <class One, class Event>
-    static void deliver(One& checker, const Event& event) {
+    static void deliver(std::optional<One>& checker, const Event& event) {
         if constexpr (SubscribesTo<One, Event>) {
-            checker.on(event);
+            if (!is_optional<One> || checker) {
+                checker->on(event);  // NOLINT(bugprone-unchecked-optional-access)
+            }
         }
     }
 
-    std::tuple<Checkers...> checkers_;
+    std::tuple<std::optional<Checkers>...> checkers_;
 };
 
 /// Joins lists that may repeat a checker: `CheckerSet<>::With<A, B>::With<A>`.

@@ -149,10 +149,8 @@ Candidates::Match Candidates::match(const Scenario& scenario, std::uint64_t seed
     if (run.signature != signature_) {
         return may_lack_time || result_.others.contains(run.signature) ? Match::none : Match::other;
     }
-    // The required mechanism must also come first, because reports name only the first one.
     bool const is_explained =
-        !options_.mechanism || (run.symptoms.front().at_first.contains(*options_.mechanism) &&
-                                run.symptoms.front().mechanisms.first() == *options_.mechanism);
+        !options_.mechanism || run.symptoms.front().mechanisms.contains(*options_.mechanism);
     return is_explained ? Match::same : Match::none;
 }
 

@@ -53,15 +53,14 @@ void collect_symptoms(const Violations& violations, bool hung, RunResult& result
         result.symptoms = violations.symptoms();
     }
     if (result.stuck || hung) {
-        Breach const standstill{result.stuck ? std::string_view{result.stuck->id} : "L5"};
-        add_symptom(result.symptoms, "stuck", violations.examine(standstill));
+        add_symptom(result.symptoms, "stuck", violations.examine());
     }
     // The code examined last. Findings are sorted, so each code is examined once, not per finding.
     std::string_view examined;
     for (const reports::Finding& finding : result.judgement.anomalies) {
         std::string_view const code = reports::code_name(finding.code);
         if (code != examined) {
-            add_symptom(result.symptoms, code, violations.examine(Breach{code}));
+            add_symptom(result.symptoms, code, violations.examine());
             examined = code;
         }
     }

@@ -105,7 +105,7 @@ struct RunResult {
     [[nodiscard]] bool violates(std::string_view property) const;
     /// The names of the symptoms: "short_write_ignored", "R9.vote", "stuck", "LOST_ACKED".
     [[nodiscard]] std::vector<std::string> symptom_names() const;
-    /// The other mechanisms that can explain the first violation.
+    /// The other differences between brokers and model at the first violation.
     [[nodiscard]] std::vector<std::string> resemblances() const;
     [[nodiscard]] std::uint64_t probe(broker::Probe which) const;
     /// How often each enabled invariant and judge rule was checked, and each produce stage was

@@ -6,7 +6,7 @@ brokersim_library(brokersim_world brokersim::world SIM_HEADERS
             machines.cpp manifest_rule.cpp memory_rule.cpp metadata_rule.cpp outcome.cpp parts.cpp
             past_roles.cpp power_cuts.cpp probe_watch.cpp processes.cpp progress_rule.cpp
             rare_probes.cpp replica_table.cpp roles.cpp
-            run_checks.cpp server_config.cpp setting.cpp settle_budget.cpp settlement.cpp
-            shutdown_rule.cpp space_rule.cpp spiller.cpp stall_rule.cpp standstill.cpp steps.cpp
-            topic_lives.cpp usual_events.cpp workload.cpp world.cpp
+            run_checks.cpp server_config.cpp setting.cpp settle_budget.cpp settle_progress.cpp
+            settlement.cpp shutdown_rule.cpp space_rule.cpp spiller.cpp stall_rule.cpp
+            standstill.cpp steps.cpp topic_lives.cpp usual_events.cpp workload.cpp world.cpp
     LINK brokersim::drills brokersim::fault_engine)

@@ -41,7 +41,7 @@ std::string imbalance(const Setting& setting, const RunChecks& checks, const Cli
             std::uint64_t const held =
                 setting.recorder.key(info.id.value()) != op.key
                     ? read
-                    : checks.logs().committed(info.id).records_between(drain.start, drain.hw);
+                    : checks.model()[info.id].committed.records_between(drain.start, drain.hw);
             if (held != read) {
                 return fmt::format("W4: {} has {} committed records in [{}, {}); {} were read",
                                    setting.topics.label(info.id), held, drain.start, drain.hw,

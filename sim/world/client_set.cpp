@@ -77,8 +77,7 @@ void ClientSet::on_response(const Work& work) {
     auto const maybe_declare_loss = [this](const AnswerTerms& terms) {
         broker::PartitionId const partition{terms.partition};
         if (terms.arrival_epoch >= 0 &&
-            terms.arrival_epoch <
-                static_cast<std::int64_t>(checks_.logs().lineage(partition).value())) {
+            checks_.model()[partition].is_superseded(terms.arrival_epoch)) {
             setting_.declare_loss(partition);
         }
     };
@@ -113,21 +112,18 @@ void ClientSet::send(std::uint32_t connection, const RequestTag& tag, Bytes fram
     }
     if (RequestTag* const noted =
             setting_.network.connections().request(connection, tag, std::move(frame))) {
-        checks_.on_request(*noted);
+        checks_.stream().on_request(*noted);
     }
 }
 
 void ClientSet::close(std::uint32_t connection) {
     const Connection& given_up = setting_.network.connections().at(connection);
     const Host& host = cluster_[given_up.broker];
-    if (OwedAnswers* const owed = checks_.owed();
-        owed != nullptr && given_up.reaches(host.incarnation)) {
-        if (calm_since_ && progress_.is_healthy(host)) {
-            owed->on_given_up(given_up, setting_.now(), *calm_since_);
-        }
-        if (host.is_idle(setting_.now())) {
-            owed->on_given_up_at_idle(given_up, *host.node());
-        }
+    if (given_up.reaches(host.incarnation) && given_up.arrived > 0) {
+        checks_.publish(
+            ClientGaveUp{given_up, *host.node(),
+                         calm_since_ && progress_.is_healthy(host) ? *calm_since_ : Time::never(),
+                         host.is_idle(setting_.now())});
     }
     setting_.network.connections().close_by_client(connection);
 }

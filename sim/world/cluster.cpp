@@ -31,16 +31,11 @@ std::pair<broker::Term, LogIndex> place_of(const broker::raft::Raft& raft) {
 /// The configuration of the most up-to-date replica, or the committed one if that is newer or no
 /// replica runs: a replica that fell behind may still use a configuration that was replaced.
 const broker::raft::Configuration& newest_configuration(const broker::raft::Raft* furthest,
-                                                        const InfoLog& committed,
-                                                        const broker::raft::Configuration& first) {
-    const EntryInfo* const last = committed.at(committed.last_index());
-    if (furthest != nullptr &&
-        (last == nullptr || place_of(*furthest) >= std::pair{last->term, committed.last_index()})) {
-        return furthest->configuration();
-    }
-    const broker::raft::Configuration* const changed =
-        committed.configuration_at(committed.last_index());
-    return changed != nullptr ? *changed : first;
+                                                        const InfoLog& committed) {
+    bool const is_newer =
+        furthest != nullptr &&
+        place_of(*furthest) >= std::pair{committed.last().term, committed.last_index()};
+    return is_newer ? furthest->configuration() : committed.members();
 }
 
 }  // namespace
@@ -52,9 +47,6 @@ Cluster::Cluster(const Setting& setting, RunChecks& checks, FaultEngine& faults)
       past_roles_(setting.topics.partitions().size()),
       idle_after_(setting.config.brokers) {
     const RunConfig& config = setting.config;
-    for (const broker::PartitionInfo& info : setting.topics.partitions()) {
-        first_configurations_.push_back(first_configuration(setting.topics, info.id));
-    }
     for (std::uint32_t i = 0; i < config.brokers; ++i) {
         Host& host = hosts_[i];
         host.schedule = std::make_unique<DiskSchedule>(setting, host, faults);
@@ -110,14 +102,13 @@ Duration Cluster::largest_election_timeout() const {
 
 std::vector<const broker::raft::Configuration*> Cluster::configurations_of(PartitionId partition,
                                                                            bool former) const {
-    const InfoLog& committed = checks_.logs().committed(partition);
+    const InfoLog& committed = checks_.model()[partition].committed;
     LogIndex const since = former ? LogIndex{} : committed.last_index();
     std::vector<const broker::raft::Configuration*> all;
-    (void)committed.any_configuration_since(since, first_configurations_[partition.value()],
-                                            [&](const broker::raft::Configuration& configuration) {
-                                                all.push_back(&configuration);
-                                                return false;
-                                            });
+    (void)committed.any_members_since(since, [&](const broker::raft::Configuration& configuration) {
+        all.push_back(&configuration);
+        return false;
+    });
     const broker::raft::Raft* const newest = furthest_replica(hosts_, partition);
     if (newest != nullptr && newest->configuration() != *all.back()) {
         all.push_back(&newest->configuration());
@@ -131,8 +122,7 @@ std::optional<broker::raft::Configuration> Cluster::newest_members(std::uint32_t
     if (furthest == nullptr) {
         return std::nullopt;
     }
-    return newest_configuration(furthest, checks_.logs().committed(id),
-                                first_configurations_[partition]);
+    return newest_configuration(furthest, checks_.model()[id].committed);
 }
 
 std::vector<std::uint32_t> Cluster::voters_of(std::uint32_t partition) const {
@@ -140,8 +130,7 @@ std::vector<std::uint32_t> Cluster::voters_of(std::uint32_t partition) const {
     std::optional<std::uint32_t> const leader = leader_of(partition);
     const broker::raft::Configuration& members =
         leader ? hosts_[*leader].replica(id)->raft().configuration()
-               : newest_configuration(furthest_replica(hosts_, id), checks_.logs().committed(id),
-                                      first_configurations_[partition]);
+               : newest_configuration(furthest_replica(hosts_, id), checks_.model()[id].committed);
     std::vector<std::uint32_t> voters;
     voters.reserve(hosts_.size());
     for (const Host& host : hosts_) {

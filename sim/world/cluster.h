@@ -94,7 +94,6 @@ private:
     /// Lets in_flight() skip its search. By host and kind of work: the last step after which no
     /// replica of the host had such work in flight.
     mutable std::vector<std::array<std::uint64_t, arm_on_count>> idle_after_;
-    std::vector<broker::raft::Configuration> first_configurations_;  // by partition
 };
 
 /// The probe counts of every incarnation of every node, by node, then by incarnation.

@@ -134,8 +134,8 @@ void Delivery::on_disk_done(const Work& work) {
     }
     setting_.trace.fold(done.op.value());
     if (broker::PartitionId const partition = broker::partition_of(done.op);
-        partition != broker::server::whole_directory) {
-        checks_.on_disk(host.number, partition);
+        partition != broker::server::whole_directory && !checks_.model()[partition].has_ended) {
+        checks_.publish(DiskChanged{{host.number, checks_.model()[partition], {}}});
     }
     return done;
 }
@@ -308,7 +308,7 @@ void Delivery::deliver(Host& host, std::uint32_t connection, const FrameInFlight
         return;
     }
     if (tag != nullptr) {
-        checks_.on_arrival({host.number, connection, *tag});
+        checks_.publish(RequestArrived{host.at(setting_.now()), connection, *tag});
     }
     std::uint64_t const proposed = proposals_of(host);
     steps_.step(host, broker::RequestReceived{id_of(connection), payload});
@@ -323,25 +323,18 @@ void Delivery::deliver_to_coordinator(Host& host, std::uint32_t connection, Requ
     std::string const address =
         fmt::format("client{}", setting_.network.connections().at(connection).client + 1);
     broker::RequestReceived const request{id_of(connection), payload, address};
-    if (GroupChecks* const groups = checks_.groups()) {
-        tag.call = groups->on_arrival(host.number, request);
-    }
+    checks_.publish(RequestArrived{host.at(setting_.now()), connection, tag, &request});
     steps_.step(host, request);
 }
 
-void Delivery::deliver_call(Host& host, std::uint32_t connection, const RequestTag& tag,
-                            ByteSpan bytes) {
+void Delivery::deliver_call(Host& host, std::uint32_t connection, RequestTag& tag, ByteSpan bytes) {
     const AdminCall& call = setting_.recorder.calls()[tag.call];
     setting_.trace.line(
         [&] { return fmt::format("n{} gets {} of the administrator", host.number, call.text); });
     if (call.element) {
         faults_.mark_effective(*call.element);
     }
-    AdminChecks* const checks = checks_.admin();
-    if (checks != nullptr) {
-        checks->answers.on_arrival(host.number, tag, *host.node(),
-                                   host.clock.at(setting_.now()).monotonic);
-    }
+    checks_.publish(RequestArrived{host.at(setting_.now()), connection, tag});
     std::uint32_t const incarnation = host.incarnation;
     auto const is_alive = [&] { return host.up() && host.incarnation == incarnation; };
     broker::Result<std::optional<Bytes>> const request = read_request(bytes, call.room_bytes);
@@ -351,10 +344,8 @@ void Delivery::deliver_call(Host& host, std::uint32_t connection, const RequestT
     } else if (*request) {
         steps_.step(host, broker::RequestReceived{id_of(connection), **request});
     }
-    if (checks != nullptr) {
-        checks->answers.on_read(setting_.network.connections().at(connection),
-                                is_alive() ? host.node() : nullptr);
-    }
+    checks_.publish(AdminRequestRead{setting_.network.connections().at(connection),
+                                     is_alive() ? host.node() : nullptr});
 }
 
 RequestTag* Delivery::note_arrival(Connection& connection, const Host& host,

@@ -41,7 +41,7 @@ private:
     /// The same for the administrator's client, whose bytes need not be a frame.
     void deliver_to_coordinator(Host& host, std::uint32_t connection, RequestTag& tag,
                                 ByteSpan payload);
-    void deliver_call(Host& host, std::uint32_t connection, const RequestTag& tag, ByteSpan bytes);
+    void deliver_call(Host& host, std::uint32_t connection, RequestTag& tag, ByteSpan bytes);
     /// Returns the tag of the request; nullptr if it has no response.
     RequestTag* note_arrival(Connection& connection, const Host& host,
                              const FrameInFlight& request) const;

@@ -75,9 +75,9 @@ void drain_from_disks(const Setting& setting, RunChecks& checks, const Hosts& ho
                       broker::PartitionId partition) {
     std::vector<const InfoLog*> logs;
     for (const Host& host : hosts) {
-        logs.push_back(&checks.logs().memory(host.number, partition));
+        logs.push_back(&checks.model()[partition].log_of(host.number));
     }
-    const InfoLog& log = best_log(checks.logs().committed(partition), logs);
+    const InfoLog& log = best_log(checks.model()[partition].committed, logs);
     Batches batches(log.last_index().value());
     for (const Host& host : hosts) {
         for (auto& [name, content] : host.disk->files().readable()) {
@@ -90,7 +90,9 @@ void drain_from_disks(const Setting& setting, RunChecks& checks, const Hosts& ho
             }
         }
     }
-    std::int64_t const start = checks.raft().log_start(partition);
+    const PartitionModel& model = checks.model()[partition];
+    std::int64_t const start = model.log_starts.empty() ? model.committed[LogIndex{}].end_offset
+                                                        : model.log_starts.rbegin()->second;
     std::int64_t end = start;
     std::vector<reports::Record> records;
     std::vector<std::int64_t> control;

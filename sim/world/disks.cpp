@@ -85,7 +85,7 @@ bool Disks::has_lost_voter(const Host& host) const {
 void Disks::note_reverting(const Host& host) {
     std::vector<LogIndex> committed;
     for (const broker::PartitionInfo& info : setting_.topics.partitions()) {
-        committed.push_back(checks_.logs().committed(info.id).last_index());
+        committed.push_back(checks_.model()[info.id].committed.last_index());
     }
     losses_.note_reverting(host.number, committed);
 }
@@ -169,9 +169,8 @@ CopiesView Disks::copies_of(std::uint32_t target, PartitionId partition, DamageC
 bool Disks::would_revert_members() const {
     return std::any_of(setting_.topics.partitions().begin(), setting_.topics.partitions().end(),
                        [this](const broker::PartitionInfo& info) {
-                           const InfoLog& known = checks_.logs().committed(info.id);
                            return lives_.exists(info.id) &&
-                                  known.configuration_at(known.last_index()) != nullptr;
+                                  checks_.model()[info.id].committed.changed_at() != LogIndex{};
                        });
 }
 
@@ -252,7 +251,7 @@ void Disks::exceed_budget(const Host& host, DamageClass damage, std::string_view
         if (damage != DamageClass::detectable) {
             // A disk that reverts may forget that the partition was deleted, so let its log
             // continue.
-            checks_.logs().go_on(info.id);
+            checks_.model()[info.id].let_go_on();
         }
     }
 }
@@ -312,15 +311,14 @@ CrashReport Disks::lose_power(Host& host, const Survival& loss) {
         bool const most = *loss.remains == Remains::keep_all || *loss.remains == Remains::max_torn;
         names = most ? NamesFate::kept : NamesFate::lost;
     }
-    bool const is_checked =
-        checks_.enabled() && !syncs_may_lie(traits) && host.disk->faults().damage.bad_reads() == 0;
+    bool const is_checked = !syncs_may_lie(traits) && host.disk->faults().damage.bad_reads() == 0;
     if (is_checked) {
-        checks_.raft().before_honest_power_loss(host.number);
+        checks_.publish(HonestPowerLoss{host.number, false});
     }
     CrashReport const report =
         host.disk->crash_power(shape, lost ? LieFate::lost : LieFate::come_true, names);
     if (is_checked) {
-        checks_.raft().after_honest_power_loss(host.number);
+        checks_.publish(HonestPowerLoss{host.number, true});
     }
     if (report.lies_lost) {
         losses_.disk(host.number).lost_synced_data = true;
@@ -358,7 +356,7 @@ void Disks::replace_disk(std::uint32_t index, const DiskImage& image, bool new_i
         if (!new_identity) {
             losses_.note_forgotten_votes();
         }
-        checks_.raft().on_replaced(host.number);
+        checks_.publish(DiskEmptied{host.number});
     }
     if (new_identity) {
         host.disk_uuid = broker::DiskUuid{broker::fold64(host.disk_uuid.value(), ++host.disks)};

@@ -2,7 +2,7 @@
 #include "sim/world/full_disk_rule.h"
 
 #include "broker_core/base/hash.h"
-#include "sim/oracle/invariants/quorum.h"
+#include "sim/oracle/model/quorum.h"
 
 #include <fmt/core.h>
 
@@ -80,7 +80,7 @@ void FullDiskRule::look(PartitionId partition, bool calm) {
     checks_.violations().checked(Rule::l8);
     for (const Host& host : hosts_) {
         const broker::Replica* const replica = host.serving(partition);
-        if (replica != nullptr && replica->leads() && !checks_.logs().has_ended(partition)) {
+        if (replica != nullptr && replica->leads() && !checks_.model()[partition].has_ended) {
             check_commit(host, *replica);
         }
         if (replica != nullptr && replica->wal().space().is_short()) {
@@ -129,7 +129,7 @@ void FullDiskRule::check_commit(const Host& leader, const broker::Replica& repli
 }
 
 bool FullDiskRule::needs_no_records(const Host& host, PartitionId partition) const {
-    if (checks_.logs().has_ended(partition) || host.serving(partition)->deleted()) {
+    if (checks_.model()[partition].has_ended || host.serving(partition)->deleted()) {
         return true;
     }
     return std::ranges::any_of(hosts_, [&](const Host& other) {

@@ -1,7 +1,7 @@
 // Which brokers stay behind, and how the others are healed.
 #include "sim/world/healed_core.h"
 
-#include "sim/oracle/invariants/quorum.h"
+#include "sim/oracle/model/quorum.h"
 #include "sim/world/client_set.h"
 #include "sim/world/machines.h"
 #include "sim/world/processes.h"

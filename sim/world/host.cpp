@@ -34,20 +34,9 @@ bool Host::met_permanent_damage() const {
     return disk->faults().damage.persistent_bad_reads() > process.trouble_before.permanent_damage;
 }
 
-Scene Host::scene(Time now) const {
-    bool const has_misread =
-        process.recovered && disk->faults().damage.bad_reads() > process.damage_at_recovery;
-    ReadHistory const reads =
-        node() == nullptr ? inherited.reads : inherited.reads.with(node()->probes(), has_misread);
-    return {number,
-            up() ? node() : nullptr,
-            disk.get(),
-            process.event,
-            clock.at(now).monotonic,
-            process.recovered ? std::optional{process.files_at_recovery} : std::nullopt,
-            disk->faults().damage.bad_reads() > process.trouble_before.damage,
-            met_permanent_damage(),
-            {inherited.mistakes, reads}};
+Scene Host::scene() const {
+    return {number, up() ? node() : nullptr, disk.get(),
+            process.recovered ? Mechanisms{} : last_false_claims};
 }
 
 Time Host::delayed_until() const {

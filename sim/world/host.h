@@ -12,7 +12,8 @@
 #include "sim/engine/scheduler.h"
 #include "sim/faults/cluster_view.h"
 #include "sim/faults/machine_control.h"
-#include "sim/oracle/post_mortem/scene.h"
+#include "sim/oracle/events.h"
+#include "sim/oracle/post_mortem/first_difference.h"
 #include "sim/world/disk_schedule.h"
 #include "sim/world/introductions.h"
 #include "sim/world/outcome.h"
@@ -110,9 +111,6 @@ struct Process {
     bool stopping = false;                    // a graceful stop is under way
     bool replied = false;                     // it has answered a client
     bool recovered = false;                   // it has finished recovery and begun to serve
-    std::uint32_t files_at_recovery = 0;  // files that its disk had created by the end of recovery
-    /// The number of disk reads that had returned wrong bytes by the end of recovery.
-    std::uint64_t damage_at_recovery = 0;
     ProcessTimers timers;
     Time busy_until;     // the end of its boot or of its last step
     SlowStep slow_step;  // the last step that a slow_cpu fault prolonged
@@ -194,7 +192,7 @@ struct Host {
     bool stopped_cleanly = false;  // the last process ended by a graceful stop in time
     bool left_behind = false;      // the heal phase leaves it as the faults left it
 
-    Inheritance inherited;
+    Mechanisms last_false_claims;  // of the last process, at its end
 
     Inbox inbox;
     HostLimits limits;
@@ -238,7 +236,9 @@ struct Host {
     [[nodiscard]] bool met_trouble(const broker::WalTuning& tuning) const;
     /// Whether this process has read damage that the next process will find, too.
     [[nodiscard]] bool met_permanent_damage() const;
-    [[nodiscard]] Scene scene(Time now) const;
+    [[nodiscard]] Scene scene() const;
+    /// The base of an event about the running broker.
+    [[nodiscard]] AtBroker at(Time now) const { return {number, *node(), clock.at(now).monotonic}; }
 };
 using Hosts = std::vector<Host>;  // must not grow, since nodes refer to them
 

@@ -1,7 +1,7 @@
 // Predicts from logs and votes whether any replica can win an election without an operator.
 #include "sim/world/lost_majority.h"
 
-#include "sim/oracle/invariants/quorum.h"
+#include "sim/oracle/model/quorum.h"
 
 #include <algorithm>
 #include <utility>

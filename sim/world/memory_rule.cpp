@@ -1,100 +1,72 @@
-// Compares what a settled broker holds in memory with what it still needs.
+// Counts what a settled broker holds in memory.
 #include "sim/world/memory_rule.h"
 
-#include <fmt/core.h>
-
-#include <algorithm>
+#include "sim/oracle/budgets.h"
 
 namespace brokersim {
 
-using broker::LogIndex;
-
 namespace {
 
-/// Checks how much memory the logs hold (L8.memory and L8.undo). They are fully stored, so all but
-/// their newest payloads can be read back from the disk.
-void check_logs(const Host& host, const RunConfig& config, const broker::Topics& topics,
-                Violations& violations) {
-    auto const replicas = std::ranges::count_if(
-        topics.partitions(), [&](const auto& info) { return host.replica(info.id) != nullptr; });
-    std::uint64_t const most =
-        payload_limit(config.tuning.broker, static_cast<std::uint64_t>(replicas));
-    for (const broker::PartitionInfo& info : topics.partitions()) {
-        const broker::Replica* const replica = host.serving(info.id);
-        if (replica == nullptr) {
-            continue;
-        }
-        const broker::raft::Log& log = replica->raft().log();
-        violations.checked(Rule::l8);
-        if (log.whole_bytes() > most && log.last_shed() < replica->raft().commit()) {
-            violations.add("L8.memory", host.number, [&] {
-                return fmt::format("n{} keeps {} bytes of payloads of {} in memory; it may keep {}",
-                                   host.number, log.whole_bytes(), topics.label(info.id), most);
-            });
-        }
-        std::uint64_t held = 0;
-        for (LogIndex index = log.last_shed().next(); index <= log.last_index(); ++index) {
-            held += log.at(index).payload.size();
-        }
-        if (held != log.whole_bytes()) {
-            violations.add("L8.memory", host.number, [&] {
-                return fmt::format("n{} keeps {} bytes of payloads of {} in memory, and counts {}",
-                                   host.number, held, topics.label(info.id), log.whole_bytes());
-            });
-        }
-        std::size_t const undo = replica->records().producers().undo_size();
-        if (undo > 0 && replica->raft().commit() == log.last_index()) {
-            violations.add("L8.undo", host.number, [&] {
-                return fmt::format("n{} keeps {} undo records for committed entries of {}",
-                                   host.number, undo, topics.label(info.id));
-            });
-        }
-    }
-}
-
-/// All logs are stored, so only a produce request that awaits its response holds admitted bytes.
-void check_admitted(const Host& host, Violations& violations) {
-    broker::NodeMetrics const metrics = host.node()->metrics();
-    violations.checked(Rule::l8);
-    if (metrics.admitted_bytes > 0 && metrics.requests_unanswered == metrics.fetches_parked) {
-        violations.add("L8.admission", host.number, [&] {
-            return fmt::format("n{} has no batch in flight, and counts {} bytes of them",
-                               host.number, metrics.admitted_bytes);
-        });
-    }
-}
-
-void check_connections(const Host& host, const Connections& connections, Violations& violations) {
+std::uint64_t open_connections(const Host& host, const Connections& connections) {
     std::uint64_t open = 0;
     for (std::uint32_t id = 0; id < connections.attempts(); ++id) {
         const Connection& one = connections.at(id);
-        open +=
-            one.broker == host.index() && one.incarnation == host.incarnation && one.known_to_broker
-                ? 1U
-                : 0U;
+        bool const is_own = one.broker == host.index() && one.incarnation == host.incarnation;
+        open += is_own && one.known_to_broker ? 1U : 0U;
     }
-    std::uint64_t const kept = host.node()->metrics().connections;
-    violations.checked(Rule::l8);
-    if (kept > open) {
-        violations.add("L8.connections", host.number, [&] {
-            return fmt::format("n{} keeps the state of {} connections, and only {} are open",
-                               host.number, kept, open);
-        });
-    }
+    return open;
+}
+
+/// The bytes of payloads that each replica of this broker may keep.
+std::uint64_t payload_share(const Host& host, const Setting& setting) {
+    const broker::BrokerTuning& tuning = setting.config.tuning.broker;
+    auto const replicas = std::ranges::count_if(setting.topics.partitions(), [&](const auto& info) {
+        return host.replica(info.id) != nullptr;
+    });
+    std::uint64_t const share = tuning.shared_memory_bytes /
+                                static_cast<std::uint64_t>(std::max<std::int64_t>(replicas, 1));
+    return std::min(tuning.hot_buffer_bytes, share - std::min(share, tuning.replica_bytes));
 }
 
 }  // namespace
 
-std::uint64_t payload_limit(const broker::BrokerTuning& tuning, std::uint64_t replicas) {
-    std::uint64_t const share = tuning.shared_memory_bytes / std::max<std::uint64_t>(replicas, 1);
-    return std::min(tuning.hot_buffer_bytes, share - std::min(share, tuning.replica_bytes));
-}
-
-void check_memory(const Host& host, const Setting& setting, Violations& violations) {
-    check_connections(host, setting.network.connections(), violations);
-    if (host.has_stored_logs(setting.topics)) {
-        check_logs(host, setting.config, setting.topics, violations);
-        check_admitted(host, violations);
+void check_memory(const Host& host, const Model& model, const Setting& setting,
+                  Violations& violations) {
+    const broker::Tuning& tuning = setting.config.tuning;
+    broker::NodeMetrics const metrics = host.node()->metrics();
+    charge(violations, tuning, budgets::connections,
+           {metrics.connections,
+            host.number,
+            {},
+            open_connections(host, setting.network.connections())});
+    if (!host.has_stored_logs(setting.topics)) {
+        return;
+    }
+    for (const PartitionModel& partition : model.partitions) {
+        const broker::Replica* const replica = host.serving(partition.id);
+        if (replica == nullptr) {
+            continue;
+        }
+        // Only committed entries can be read back from the disk.
+        const broker::raft::Log& log = replica->raft().log();
+        LogIndex const commit = replica->raft().commit();
+        std::uint64_t held = 0;
+        for (LogIndex index = log.last_shed().next(); index <= log.last_index(); ++index) {
+            held += log.at(index).payload.size();
+        }
+        require(violations, "L8.memory", held == log.whole_bytes(), host.number,
+                "keeps {} bytes of payloads of {} in memory, and counts {}", held, partition.name,
+                log.whole_bytes());
+        charge(violations, tuning, budgets::payload_bytes,
+               {log.last_shed() < commit ? held : 0, host.number, partition.name,
+                payload_share(host, setting)});
+        charge(violations, tuning, budgets::undo_records,
+               {commit == log.last_index() ? replica->records().producers().undo_size() : 0,
+                host.number, partition.name});
+    }
+    // All logs are stored, so only a produce request that awaits its response holds bytes.
+    if (metrics.requests_unanswered == metrics.fetches_parked) {
+        charge(violations, tuning, budgets::leaked_bytes, {metrics.admitted_bytes, host.number});
     }
 }
 

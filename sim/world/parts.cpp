@@ -4,7 +4,8 @@
 namespace brokersim {
 
 Parts::Parts(const Setting& setting, const Checks& enabled, EventHandler& handler)
-    : checks{setting.config, setting.topics, setting.network, setting.recorder, enabled},
+    : checks{setting.config,   setting.topics, setting.network,
+             setting.recorder, setting.trace,  enabled},
       cluster{setting, checks, faults},
       machines{setting, cluster, faults, handler},
       disks{setting, checks, cluster, lives, processes, faults},
@@ -30,14 +31,14 @@ Parts::Parts(const Setting& setting, const Checks& enabled, EventHandler& handle
       delivery{setting, checks, cluster, disks, machines, steps, clients, faults, announcements},
       core{setting, cluster, lives, machines, processes},
       standstill{setting, cluster, checks.losses(), lives, core, faults},
-      settlement{setting, checks, cluster, processes, clients, lives, core, standstill},
-      post_mortem{evidence_of(checks, setting.topics), [this](std::uint32_t node) {
-                      return cluster[node - 1].scene(checks.violations().now());
-                  }} {
-    checks.violations().examine_with(post_mortem);
-    if (GroupChecks* const groups = checks.groups()) {
-        groups->log_to(setting.trace);
-    }
+      settlement{setting, checks, cluster, processes, clients, lives, core, standstill} {
+    checks.violations().examine_with([this] {
+        Mechanisms found;
+        for (const Host& host : cluster.hosts()) {
+            found = found | differences(checks.model(), host.scene());
+        }
+        return found;
+    });
 }
 
 }  // namespace brokersim

@@ -2,7 +2,6 @@
 #pragma once
 
 #include "sim/faults/fault_engine.h"
-#include "sim/oracle/post_mortem/post_mortem.h"
 #include "sim/world/administrator.h"
 #include "sim/world/announcements.h"
 #include "sim/world/client_set.h"
@@ -46,9 +45,8 @@ struct Parts {
     Announcements announcements;  // events that faults and steps of the workload wait for
     Delivery delivery;            // events that reach a host
     HealedCore core;              // which brokers heal
-    Standstill standstill;   // which partitions are excused from making progress after the faults
-    Settlement settlement;   // what must hold after the faults
-    PostMortem post_mortem;  // how a broker came to break a rule
+    Standstill standstill;  // which partitions are excused from making progress after the faults
+    Settlement settlement;  // what must hold after the faults
 };
 
 }  // namespace brokersim

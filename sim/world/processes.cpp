@@ -5,7 +5,6 @@
 #include "sim/engine/check_tripped.h"
 #include "sim/faults/fault_engine.h"
 #include "sim/oracle/observer.h"
-#include "sim/oracle/post_mortem/storage.h"
 #include "sim/world/announcements.h"
 #include "sim/world/cluster.h"
 #include "sim/world/machines.h"
@@ -95,11 +94,7 @@ bool Processes::start(std::uint32_t index) {
 }
 
 Processes::BootFailure Processes::boot(Host& host, bool expected_clean) {
-    checks_.on_start(host.number, disks_.unreadable_on(host));
-    if (host.inherited.mistakes.empty()) {
-        host.inherited.mistakes =
-            flawed_files(evidence_of(checks_, setting_.topics), host.scene(setting_.now()));
-    }
+    checks_.publish(ProcessStarting{host.number, disks_.unreadable_on(host)});
     try {
         auto started = broker::server::start_server(
             server_config(setting_, host, disks_.syncs_may_lie(host.disk->files().spec().traits)),
@@ -225,9 +220,7 @@ void Processes::release(Host& host) {
 }
 
 void Processes::tear_down(Host& host, HostState state) {
-    Scene const scene = host.scene(setting_.now());
-    host.inherited = {false_claim(evidence_of(checks_, setting_.topics), scene),
-                      scene.inherited.reads};
+    host.last_false_claims = false_claims(checks_.model(), host.scene());
     release(host);
     host.network.effects.clear();
     host.state = state;
@@ -307,7 +300,7 @@ void Processes::end(Host& host) {
     }
     host.stopped_cleanly = !broken && node.clean() && node.serving();
     if (!broken && node.clean()) {
-        checks_.on_clean_stop(host.number);
+        checks_.publish(StoppedGracefully{host.number});
     }
     setting_.network.connections().broker_gone(host.index(), false);
     tear_down(host, broken ? HostState::failed : HostState::down);

@@ -1,7 +1,7 @@
 // Which hosts are healthy, and how long a healthy quorum may take for one entry.
 #include "sim/world/progress_rule.h"
 
-#include "sim/oracle/invariants/quorum.h"
+#include "sim/oracle/model/quorum.h"
 #include "sim/world/cluster.h"
 #include "sim/world/replica_table.h"
 #include "sim/world/settle_budget.h"
@@ -181,7 +181,7 @@ ProgressWatch::View ProgressRule::view_of(PartitionId partition) {
     bool writes_backlog = false;
     std::optional<LogIndex> least_grown;  // the shortest log that has grown since the last sample
     LogIndex first_own;                   // the first entry of the leader's own term
-    view.committed = checks_.logs().committed(partition).last_index();
+    view.committed = checks_.model()[partition].committed.last_index();
     for (const Host& host : cluster_.hosts()) {
         LogIndex const stored = checks_.truth().stored_log(host.number, partition).last_index();
         view.caught_up += std::min(stored, view.committed).value();
@@ -268,7 +268,7 @@ void ProgressRule::look() {
                     "{}: a healthy quorum of its voters has committed nothing after index {} for "
                     "{} ms",
                     setting_.topics.label(info.id),
-                    checks_.logs().committed(info.id).last_index().value(),
+                    checks_.model()[info.id].committed.last_index().value(),
                     watch_.window(now, *more).nanoseconds() / 1'000'000);
             });
             checks_.violations().add_exhibits(earlier, [&](const Violation&) {

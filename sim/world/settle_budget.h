@@ -17,9 +17,8 @@ Duration longest_round(const Setting& setting);
 /// settle producer and the drain. It is 1 s, unless a healthy broker may need longer to answer.
 Duration harness_timeout(const Setting& setting);
 
-/// The time allowed for settling, derived from the run's parameters and data volume: each term
-/// covers one activity that may be necessary. Too short a budget blames a healthy broker; with too
-/// long a budget a hang continues until the run has used up its events.
-Duration settle_budget(const Setting& setting, const DiskTruth& truth, const Hosts& hosts);
+/// How long a cluster that has not settled may make no progress (settle_progress.h): the longest
+/// timeout of the run, twenty elections and many round trips. It does not depend on the data.
+Duration settle_window(const Setting& setting, const Hosts& hosts);
 
 }  // namespace brokersim

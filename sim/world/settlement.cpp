@@ -57,10 +57,12 @@ Settlement::Settlement(const Setting& setting, RunChecks& checks, const Cluster&
       lives_{lives},
       core_{core},
       standstill_{standstill},
-      groups_{setting} {}
+      groups_{setting},
+      progress_{setting, checks.truth(), cluster.hosts()} {}
 
 Time Settlement::new_deadline() const {
-    return setting_.now() + settle_budget(setting_, checks_.truth(), cluster_.hosts());
+    return setting_.now() +
+           setting_.config.settle.value_or(settle_window(setting_, cluster_.hosts()));
 }
 
 void Settlement::begin() {
@@ -85,6 +87,9 @@ bool Settlement::check() {
             // start.
             processes_.start(host.index());
         }
+    }
+    if (!settled_since_ && !setting_.config.settle && progress_.has_advanced()) {
+        deadline_ = std::max(deadline_, new_deadline());
     }
     std::optional<Stuck> why = unsettled();
     Time const now = setting_.now();
@@ -263,11 +268,10 @@ std::optional<Stuck> Settlement::half_deleted() const {
 std::optional<Stuck> Settlement::unacknowledged_message() {
     Producer& producer = clients_.settle_producer();
     message_sent_.resize(setting_.topics.partitions().size());
-    bool sends = false;
     for (const broker::PartitionInfo& info : setting_.topics.partitions()) {
         std::vector<bool>::reference sent = message_sent_[info.id.value()];
         if (takes_messages(info.id) && !sent) {
-            sent = sends = true;
+            sent = true;
             producer.produce(info.id.value());
         }
         // Give up the test message of a partition that is excused from making progress. The excuse
@@ -276,11 +280,6 @@ std::optional<Stuck> Settlement::unacknowledged_message() {
             sent = false;
             producer.give_up(info.id.value());
         }
-    }
-    // The producers' queued messages may have made the logs grow since the heal. All of those are
-    // sent by now, so recompute the deadline from the final log sizes.
-    if (sends && !setting_.config.settle) {
-        deadline_ = std::max(deadline_, new_deadline());
     }
     checks_.violations().checked(Rule::l2);
     return producer.idle()
@@ -376,7 +375,7 @@ bool Settlement::log_starts_agree(const broker::Replica& one, const broker::Repl
     }
     const broker::Replica& later =
         one.records().log_start() > other.records().log_start() ? one : other;
-    return checks_.logs().lineage(one.partition()) != broker::Term{} &&
+    return checks_.model()[one.partition()].has_lost_entries() &&
            later.records().log_start() == later.offsets().end_of(later.raft().log().start());
 }
 
@@ -388,12 +387,8 @@ bool Settlement::are_equal(std::uint32_t leader, const broker::Replica& leading,
                       log_starts_agree(replica, leading) &&
                       replica.raft().ballot().hard_state().floor == broker::Term{} &&
                       replica.raft().configuration() == leading.raft().configuration();
-    if (!same || !checks_.enabled()) {
-        return same;
-    }
-    const EntryInfo* const expected = checks_.logs().memory(leader, leading.partition()).at(end);
-    const EntryInfo* const held = checks_.logs().memory(node, leading.partition()).at(end);
-    return held != nullptr && expected != nullptr && held->chain == expected->chain;
+    const PartitionModel& model = checks_.model()[leading.partition()];
+    return same && (!checks_.enabled() || model.log_of(node).agrees(model.log_of(leader), end));
 }
 
 std::optional<Stuck> Settlement::misinformed_broker() const {

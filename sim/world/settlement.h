@@ -1,5 +1,5 @@
-// Settlement: checks that the cluster recovers once the faults are over, within the time that
-// settle_budget() allows.
+// Settlement: checks that the cluster recovers once the faults are over. It fails after one
+// window without progress (settle_progress.h), or when the time that the scenario sets is over.
 //
 //   L1  every partition has a leader that has committed in its own term
 //   L2  a fresh acks=all message is acknowledged, and each consumer that is behind receives records
@@ -16,6 +16,7 @@
 #include "sim/world/host.h"
 #include "sim/world/run_checks.h"
 #include "sim/world/setting.h"
+#include "sim/world/settle_progress.h"
 
 #include <cstdint>
 #include <optional>
@@ -82,6 +83,7 @@ private:
     HealedCore& core_;
     Standstill& standstill_;
     GroupProgress groups_;
+    SettleProgress progress_;
     Time deadline_;
     std::optional<Time> settled_since_;
     bool awaits_notices_ = false;     // the deadline was extended for metadata to spread

@@ -6,15 +6,15 @@
 // cluster has settled.
 #pragma once
 
-#include "scenarios/src/format/run_config.h"
-#include "sim/oracle/disk_truth.h"
 #include "sim/oracle/invariants/violation.h"
+#include "sim/oracle/model/model.h"
 #include "sim/world/host.h"
+#include "sim/world/setting.h"
 
 namespace brokersim {
 
 /// Requires that the broker serves and has been idle for a while.
-void check_space(const Host& host, const DiskTruth& truth, const RunConfig& config,
-                 const broker::Topics& topics, Violations& violations);
+void check_space(const Host& host, const Model& model, const Setting& setting,
+                 Violations& violations);
 
 }  // namespace brokersim

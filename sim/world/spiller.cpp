@@ -27,8 +27,10 @@ void Spiller::spill_if_due() {
         host.disk->files().spill(file);
     }
     checks_.truth().spill(file);
-    checks_.logs().spill(file);
-    checks_.raft().spill(file);
+    for (const PartitionModel& partition : checks_.model().partitions) {
+        partition.spill(file);
+    }
+    checks_.publish(MemorySpilled{file});
     release_free_heap();
 }
 

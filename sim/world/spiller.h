@@ -12,7 +12,7 @@ namespace brokersim {
 
 class Spiller {
 public:
-    Spiller(Spilling spilling, const Hosts& hosts, const RunChecks& checks)
+    Spiller(Spilling spilling, const Hosts& hosts, RunChecks& checks)
         : spilling_{std::move(spilling)}, hosts_{hosts}, checks_{checks} {}
 
     /// Call only between two events: a spill invalidates all references to the data.
@@ -21,7 +21,7 @@ public:
 private:
     Spilling spilling_;
     const Hosts& hosts_;
-    const RunChecks& checks_;
+    RunChecks& checks_;
     /// Bytes written to the disks plus bytes read back from the spill file, at the last spill.
     std::uint64_t moved_bytes_ = 0;
 };

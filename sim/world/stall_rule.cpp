@@ -1,7 +1,7 @@
 // Finds the leaders that only their own disk holds up.
 #include "sim/world/stall_rule.h"
 
-#include "sim/oracle/invariants/quorum.h"
+#include "sim/oracle/model/quorum.h"
 #include "sim/world/cluster.h"
 #include "sim/world/replica_table.h"
 
@@ -25,7 +25,7 @@ bool StallRule::should_leave(const Host& leader, const broker::Replica& replica)
     const broker::raft::Raft& raft = replica.raft();
     LogIndex const waiting = raft.stable().next();
     const EntryInfo* const entry =
-        checks_.logs().memory(leader.number, replica.partition()).at(waiting);
+        checks_.model()[replica.partition()].log_of(leader.number).at(waiting);
     if (entry == nullptr) {
         return false;
     }

@@ -3,7 +3,7 @@
 
 #include "faults/kinds.h"
 #include "sim/faults/fault_engine.h"
-#include "sim/oracle/invariants/quorum.h"
+#include "sim/oracle/model/quorum.h"
 #include "sim/world/cluster.h"
 #include "sim/world/healed_core.h"
 #include "sim/world/topic_lives.h"

@@ -6,7 +6,6 @@
 #include "sim/engine/content_hash.h"
 #include "sim/faults/fault_engine.h"
 #include "sim/oracle/observer.h"
-#include "sim/oracle/post_mortem/step.h"
 #include "sim/world/announcements.h"
 #include "sim/world/check_place.h"
 #include "sim/world/cluster.h"
@@ -114,14 +113,10 @@ bool Steps::keeps_new_entries(const Host& host) {
         const broker::Replica* const replica =
             fact.kind == broker::FactKind::appended ? host.serving(fact.partition) : nullptr;
         if (replica != nullptr && fact.index <= replica->raft().log().start()) {
-            checks_.violations()
-                .by({Mechanism::write_not_completed})
-                .add("R25.compacted", host.number, [&] {
-                    return fmt::format(
-                        "n{} compacted entry {} of {} in the step that appended it, before any "
-                        "write could complete",
-                        host.number, fact.index.value(), setting_.topics.label(fact.partition));
-                });
+            require(checks_.violations(), "R25.compacted", false, host.number,
+                    "compacted entry {} of {} in the step that appended it, before any write could "
+                    "complete",
+                    fact.index, setting_.topics.label(fact.partition));
             return false;
         }
     }
@@ -130,12 +125,14 @@ bool Steps::keeps_new_entries(const Host& host) {
 
 void Steps::on_tripped_check(Host& host, const broker::CheckFailure& failure) {
     bool const excused = failure.takes_quorum && checks_.losses().silently_exceeded();
-    if (!excused) {
-        checks_.violations().by(failed_precondition(failure));
-        checks_.violations().add_check(place_of(failure), host.number, [&] {
-            return fmt::format("{}:{}: {} failed in {}", file_of(failure), failure.line,
-                               failure.condition, failure.function);
-        });
+    auto const text = [&] {
+        return fmt::format("{}:{}: {} failed in {}", file_of(failure), failure.line,
+                           failure.condition, failure.function);
+    };
+    if (failure.rule != nullptr) {
+        checks_.violations().add(failure.rule, host.number, text);
+    } else if (!excused) {
+        checks_.violations().add_check(place_of(failure), host.number, text);
     }
     setting_.trace.line(
         [&] { return fmt::format("n{} CHECK {}", host.number, failure.condition); });
@@ -163,15 +160,11 @@ void Steps::credit_memory(Host& host) {
     bool const damage_met =
         host.disk->faults().damage.bad_reads() > host.process.trouble_before.damage;
     const ProcessTimers::Timer& timer = host.process.timers.next();
-    checks_.on_step(host.number, node,
-                    {done.event, done.clock, damage_met, done.began_in,
-                     timer.is_late ? timer.deadline : Time::never()});
-    if (checks_.raft().has_cuts()) [[unlikely]] {
-        for (broker::PartitionId const partition : checks_.raft().take_cuts()) {
-            setting_.declare_loss(partition);
-            if (partition.value() == setting_.config.offsets_partition) {
-                checks_.groups()->on_loss();
-            }
+    if (checks_.enabled()) {
+        BrokerStep const step{done.event, done.clock, damage_met, done.began_in,
+                              timer.is_late ? timer.deadline : Time::never()};
+        for (PartitionId const replaced : checks_.stream().on_step(host.number, node, step)) {
+            setting_.declare_loss(replaced);
         }
     }
     bool const has_news = !std::ranges::all_of(node.facts(), is_routine);
@@ -189,11 +182,13 @@ void Steps::credit_memory(Host& host) {
     if (!host.network.effects.empty()) {
         release_effects(host);
     }
-    checks_.on_step_over(host.number, node, done.event);
+    if (!node.over()) {
+        checks_.publish(StepEnded{{host.number, node, done.clock.monotonic}, done.event});
+    }
     if (has_news) [[unlikely]] {
         for (const broker::Fact& fact : node.facts()) {
-            if (fact.kind == broker::FactKind::deleted && checks_.enabled()) {
-                checks_.owed()->on_let_go(host.number, incarnation, fact.partition);
+            if (fact.kind == broker::FactKind::deleted) {
+                checks_.publish(ReplicaDeleted{host.number, incarnation, fact.partition});
             } else if (fact.kind == broker::FactKind::serving && checks_.enabled()) {
                 check_listed(host, setting_.topics, fact.partition, checks_.violations());
             }
@@ -281,9 +276,6 @@ void Steps::crash_inside(Host& host, std::uint64_t submitted) {
 
 void Steps::note_recovered(Host& host) {
     host.process.recovered = true;
-    host.process.files_at_recovery =
-        static_cast<std::uint32_t>(host.disk->files().contents().all().size());
-    host.process.damage_at_recovery = host.disk->faults().damage.bad_reads();
     host.disk->files().unlink_lost();
     checks_.losses().recovered(host.number);
     announcements_.tell("node_recovered", host.index());
@@ -315,11 +307,11 @@ void Steps::release_effects(Host& host) {
     }
     // Check the answered connections only after a complete step; a planned crash cuts the step
     // short.
-    if (!host.process.planned_crash && checks_.enabled()) {
+    if (!host.process.planned_crash) {
         for (const Effect& effect : effects) {
             if (effect.kind == Effect::Kind::response &&
                 setting_.network.connections().at(effect.to).reaches(host.incarnation)) {
-                checks_.owed()->on_answer(setting_.network.connections().at(effect.to));
+                checks_.publish(ConnectionServed{setting_.network.connections().at(effect.to)});
             }
         }
     }
@@ -331,7 +323,9 @@ void Steps::release_effects(Host& host) {
 
 [[gnu::always_inline]] inline void Steps::send_datagram(const Host& host, Effect& effect) {
     constexpr std::size_t traced_bytes = 64;
-    checks_.on_datagram(host.number, effect.bytes);
+    if (checks_.enabled()) {
+        checks_.stream().on_datagram(host.number, effect.bytes);
+    }
     setting_.trace.fold(
         content_hash(ByteSpan{effect.bytes}.first(std::min(effect.bytes.size(), traced_bytes))));
     if (setting_.trace.observer() != nullptr) {
@@ -344,15 +338,10 @@ void Steps::release_effects(Host& host) {
 
 inline void Steps::respond(Host& host, Effect& effect) {
     Connection& connection = setting_.network.connections().at(effect.to);
-    if (connection.closed_by_broker) {
-        checks_.violations().add("B13", host.number, [&] {
-            return fmt::format("n{} answered on a connection that it had closed", host.number);
-        });
-    }
-    if (connection.expected.empty()) {
-        checks_.violations().add("B13", host.number, [&] {
-            return fmt::format("n{} sent a response without a request", host.number);
-        });
+    require(checks_.violations(), "B13", !connection.closed_by_broker, host.number,
+            "answered on a connection that it had closed");
+    if (!require(checks_.violations(), "B13", !connection.expected.empty(), host.number,
+                 "sent a response without a request")) {
         send_response(host, effect, RequestTag{}, {});
         return;
     }
@@ -364,8 +353,8 @@ inline void Steps::respond(Host& host, Effect& effect) {
         setting_.trace.observer()->on_answer_sent(host.number, host.incarnation, effect.to, tag,
                                                   payload);
     }
-    RunChecks::Answer const answer = checks_.on_response(
-        setting_.now(), host.number, tag, payload, *host.node(), setting_.phase == Phase::drain);
+    RunChecks::Answer const answer =
+        checks_.on_response(host.at(setting_.now()), tag, payload, setting_.phase == Phase::drain);
     send_response(host, effect, tag, answer);
 }
 
@@ -383,13 +372,7 @@ void Steps::send_response(Host& host, Effect& effect, const RequestTag& tag,
 
 void Steps::close(const Host& host, std::uint32_t id) {
     Connection& connection = setting_.network.connections().at(id);
-    if (AdminChecks* const admin = checks_.admin()) {
-        admin->answers.on_close(host.number, connection, *host.node());
-    }
-    if (GroupChecks* const groups = checks_.groups()) {
-        groups->on_closed(host.number, broker::ConnectionId{std::uint64_t{id} + 1},
-                          host.clock.at(setting_.now()).monotonic);
-    }
+    checks_.publish(ConnectionClosing{host.at(setting_.now()), id, connection});
     connection.known_to_broker = false;
     setting_.network.connections().close_by_broker(id);
 }

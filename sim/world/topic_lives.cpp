@@ -26,7 +26,7 @@ constexpr std::uint32_t asked_again = UINT32_MAX;
 /// The committed entries that none of the voters stores.
 std::vector<LossLedger::EntryKey> entries_lacked(const RunChecks& checks, PartitionId partition,
                                                  const std::vector<broker::Member>& voters) {
-    const InfoLog& committed = checks.logs().committed(partition);
+    const InfoLog& committed = checks.model()[partition].committed;
     auto const is_stored = [&](LogIndex index) {
         return std::ranges::any_of(voters, [&](const broker::Member& voter) {
             return checks.truth()
@@ -216,7 +216,8 @@ bool TopicLives::administrate(const broker::AdminRequested& request) {
         return false;
     }
     if (const auto* const records = std::get_if<broker::DeleteRecords>(&request.what)) {
-        checks_.raft().on_delete_records(request.partition, records->before);
+        std::int64_t& asked = checks_.model()[request.partition].promises.deletion_asked;
+        asked = std::max(asked, records->before.value());
     }
     if (std::holds_alternative<broker::TransferLeadership>(request.what) &&
         !check_self_transfer(cluster_[*leader], request)) {
@@ -245,9 +246,10 @@ bool TopicLives::force_members(std::uint32_t index, std::uint32_t partition,
                          host.node()->state() == broker::NodeState::running &&
                          replica->raft().leader() == broker::BrokerId{};
     broker::Term const own_term = replica != nullptr ? replica->raft().term() : broker::Term{};
-    checks_.raft().on_forced(id, left.voters);
-    checks_.logs().note_forced(id, broker::raft::forced_term(std::max(own_term, left.highest_term),
-                                                             left.voters.front().id));
+    checks_.model()[id].forced.emplace(
+        broker::raft::forced_term(std::max(own_term, left.highest_term), left.voters.front().id),
+        left.voters);
+    checks_.model()[id].let_go_on();
     // Declare the loss of entries as legal before sending the request: the host may crash in the
     // same step, with its new state already on disk.
     LossLedger::Excuses before =

@@ -40,14 +40,28 @@ bool is_livelocked(std::uint64_t events, std::uint64_t usual) {
     return events > margin * usual;
 }
 
-void check_events(std::uint64_t events, std::uint64_t usual, Violations& violations) {
-    violations.checked(Rule::l5);
-    if (events > usual) {
-        violations.add("L5.work", 0, [&] {
-            return fmt::format("brokers and clients handled {} events; at most {} are expected",
-                               events, usual);
-        });
+void check_work(const Setting& setting, const Hosts& hosts, RunChecks& checks) {
+    const RunConfig& config = setting.config;
+    // Followers that hear their leader do not campaign. So elections follow the timeouts that fit
+    // into the run, and the transfers that an administrator or a stopping broker starts.
+    Duration const least = std::max(
+        config.tuning.raft.election_timeout - config.tuning.raft.heartbeat, Duration{1'000'000});
+    auto const timeouts =
+        static_cast<std::uint64_t>(setting.now().nanoseconds() / least.nanoseconds());
+    for (const PartitionModel& partition : checks.model().partitions) {
+        charge(checks.violations(), config.tuning, budgets::elections,
+               {partition.elections, 0, partition.name,
+                (timeouts + 1) * 4 + config.plan.size() * config.brokers});
     }
+    Usage snapshots{.units = 0};
+    for (const NodeLife& life : lives_of(hosts)) {
+        using enum broker::Probe;
+        snapshots.count += life.probes.count(snapshot_started);
+        for (broker::Probe const cause : {log_compacted, leader_elected, recovery_started}) {
+            snapshots.units += life.probes.count(cause) * config.brokers;
+        }
+    }
+    charge(checks.violations(), config.tuning, budgets::snapshots_sent, snapshots);
 }
 
 }  // namespace brokersim

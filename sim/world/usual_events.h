@@ -2,8 +2,8 @@
 // is a livelock (L5); with fewer it was only cut off.
 #pragma once
 
-#include "sim/oracle/invariants/violation.h"
 #include "sim/world/host.h"
+#include "sim/world/run_checks.h"
 #include "sim/world/setting.h"
 
 #include <cstdint>
@@ -20,7 +20,7 @@ namespace brokersim {
 /// Whether `events` exceeds `usual` by so much that the run can be ended before its event limit.
 [[nodiscard]] bool is_livelocked(std::uint64_t events, std::uint64_t usual);
 
-/// L5.work: reports a finished run whose brokers and clients handled more events than `usual`.
-void check_events(std::uint64_t events, std::uint64_t usual, Violations& violations);
+/// L5: charges the elections and the snapshots of a finished run.
+void check_work(const Setting& setting, const Hosts& hosts, RunChecks& checks);
 
 }  // namespace brokersim

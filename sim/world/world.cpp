@@ -340,9 +340,10 @@ void World::begin_drain() {
         bool const is_excused = parts_.settlement.stuck() || !host.runs_freely(scheduler_.now()) ||
                                 host.left_behind ||
                                 parts_.standstill.is_excused(replica.partition());
-        parts_.checks.on_settled(
-            node, replica,
-            is_excused ? std::nullopt : std::optional{host.clock.at(scheduler_.now()).wall});
+        broker::Instant const clock = host.clock.at(scheduler_.now());
+        AtPartition const at{node, parts_.checks.model()[replica.partition()], clock.monotonic};
+        parts_.checks.publish(ReplicaSettled{
+            {at, *host.node(), replica}, is_excused ? std::nullopt : std::optional{clock.wall}});
     });
     check_leaks();
     // Stop all other clients before the final read samples its end offsets. A consumer could
@@ -354,7 +355,7 @@ void World::begin_drain() {
     std::uint64_t batches = 0;
     Reader& drain = parts_.clients.drain();
     for (const broker::PartitionInfo& info : topics_.partitions()) {
-        batches += parts_.checks.logs().committed(info.id).last_index().value();
+        batches += parts_.checks.model()[info.id].committed.last_index().value();
         if (parts_.standstill.is_excused(info.id)) {
             drain.leave_out(info.id.value());
         }
@@ -372,11 +373,9 @@ void World::check_leaks() {
     for (const Host& host : parts_.cluster.hosts()) {
         bool const settled = !parts_.settlement.stuck() && host.runs_freely(scheduler_.now());
         if (parts_.checks.enabled() && settled && !host.disk->faults().damage.any()) {
-            check_space(host, parts_.checks.truth(), config_, topics_, parts_.checks.violations());
-            check_memory(host, setting_, parts_.checks.violations());
-            if (GroupChecks* const groups = parts_.checks.groups()) {
-                groups->check_log_size(host.number, *host.node());
-            }
+            check_space(host, parts_.checks.model(), setting_, parts_.checks.violations());
+            check_memory(host, parts_.checks.model(), setting_, parts_.checks.violations());
+            parts_.checks.publish(BrokerSettled{host.at(scheduler_.now())});
         }
     }
 }
@@ -394,15 +393,16 @@ void World::finish() {
     }
     for_each_replica([this](std::uint32_t node, const broker::Replica& replica) {
         if (replica.partition().value() != config_.offsets_partition) {
-            parts_.checks.on_end(scheduler_.now(), node, replica);
+            parts_.checks.on_end(node, replica, scheduler_.now());
         }
     });
-    parts_.checks.check_work(scheduler_.now(), config_, lives_of(parts_.cluster.hosts()));
-    check_events(cluster_events(), expected_events(), parts_.checks.violations());
+    check_work(setting_, parts_.cluster.hosts(), parts_.checks);
+    charge(parts_.checks.violations(), config_.tuning, budgets::events,
+           {.count = cluster_events(), .units = expected_events()});
     // Hash the committed logs too, so that two runs cannot differ there and have the same trace
     // hash.
     for (const broker::PartitionInfo& info : topics_.partitions()) {
-        const InfoLog& committed = parts_.checks.logs().committed(info.id);
+        const InfoLog& committed = parts_.checks.model()[info.id].committed;
         const EntryInfo* const last = committed.at(committed.last_index());
         trace_.fold(committed.last_index().value());
         trace_.fold(last == nullptr ? 0 : last->chain);

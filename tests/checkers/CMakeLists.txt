@@ -88,6 +88,13 @@ foreach(patch IN LISTS patches)
 endforeach()
 brokersim_pytest(SECOND_TIER)
 
+# The dialogue tests with the planted bugs of the tier `dialogue` (dialogues_test.py).
+get_property(units GLOBAL PROPERTY BROKERSIM_DIALOGUE_UNITS)
+list(REMOVE_DUPLICATES units)
+list(TRANSFORM units REPLACE ".+" "$<TARGET_OBJECTS:\\0>")
+add_executable(planted-dialogues planted_by_environment.cpp $<TARGET_OBJECTS:test_raft> ${units})
+target_link_libraries(planted-dialogues PRIVATE $<TARGET_PROPERTY:test_raft,LINK_LIBRARIES>)
+
 list(REMOVE_DUPLICATES inputs)
 set(merge ${PROJECT_SOURCE_DIR}/faults/mutants/merge.py)
 add_custom_command(OUTPUT defects.cpp

@@ -11,7 +11,7 @@ REQUIRED = ("id", "title", "story", "source", "needs", "trigger", "detectors", "
             "scenario")  # without one, no campaign would look for it
 OPTIONAL = ("budget",)
 JOINED = ("title", "story", "source", "trigger")  # may go on over several lines
-TIERS = ("smoke", "nightly", "directed", "impossible")
+TIERS = ("smoke", "nightly", "directed", "dialogue", "impossible")
 TAGS = {"four", "five", "dup", "reorder", "async", "slow_disk", "roll", "tiny", "snap", "joint",
         "idem", "reset", "acks1", "stop", "eio", "full", "rot", "misdirect", "tear", "stp",
         "nested", "wipe", "topics", "tight"}

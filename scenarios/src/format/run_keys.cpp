@@ -137,7 +137,7 @@ constexpr Key<RunSpec> run_rows[] = {
     key<&RunSpec::virtual_time, &RunConfig::virtual_time>("virtual_time", duration,
         "length of the run phase").range(ms, 24 * hour).or_else("10s"),
     key<&RunSpec::settle, &RunConfig::settle>("settle", auto_or_duration,
-        "time to recover after the faults; auto: derived from timeouts and sizes")
+        "time to recover after the faults; auto: as long as the cluster makes progress")
         .range(0, 24 * hour).or_else("auto").read_by(read_settle).written_by(write_settle),
     key<&RunSpec::max_events, &RunConfig::max_events>("max_events", integer,
         "maximum events of a run; then it is cut off")

@@ -269,7 +269,7 @@ struct FaultSpec {
 struct RunSpec {
     Distribution warm_up = Distribution::fixed(2'000'000'000);
     Distribution virtual_time = Distribution::fixed(10'000'000'000);
-    std::optional<Duration> settle;  // none: derived from timeouts and sizes
+    std::optional<Duration> settle;  // none: as long as the cluster makes progress
     std::uint64_t max_events = 20'000'000;
     Duration wall_limit = Duration{60'000'000'000};
     std::uint64_t seed_count = 1;

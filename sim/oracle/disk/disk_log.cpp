@@ -64,9 +64,6 @@ void DiskLog::unlink_segment(SegmentId id, bool durably) {
     if (at == nullptr) {
         return;
     }
-    if (!durably) {
-        files_.note_removal(*at);
-    }
     // A segment that still awaits its name must survive the removal of a former file with its id.
     bool const was_linked = files_.unlink(*at, durably);
     auto const place = static_cast<std::size_t>(at - files_.segments.begin());
@@ -123,8 +120,6 @@ void DiskLog::lose_power() {
     }
     files_.forget_chains();
     files_.bases.clear();
-    files_.newest_base_begun = LogIndex{};
-    files_.early_removals.clear();
     files_.synced = wal::SyncedEnd{};
     files_.newest = wal::NewestSegment{};
     written_.restart_at(0);

@@ -156,27 +156,6 @@ std::vector<const Segment*> ReplicaFiles::durable_chain() const {
     return chain;
 }
 
-void ReplicaFiles::note_removal(const Segment& segment) {
-    const BaseFile* const base = newest_base(true);
-    LogIndex const covered = base == nullptr ? LogIndex{} : base->index;
-    // Removals complete in any order, so its successor may be gone already.
-    if (const Segment* const later = std::next(&segment);
-        base != nullptr && later != segments.end() &&
-        later->header.first_index > segment.header.first_index &&
-        later->header.first_index <= covered.next()) {
-        return;
-    }
-    const Segment* const next =
-        std::find_if(&segment, std::cend(segments), [&](const Segment& other) {
-            return other.linked && other.header.previous == segment.header.segment;
-        });
-    LogIndex const last =
-        next == segments.end() ? LogIndex{UINT64_MAX} : next->header.first_index.previous();
-    if (segment.usable(false) && last > covered) {
-        early_removals.push_back({segment.header.first_index, last, newest_base_begun > covered});
-    }
-}
-
 bool ReplicaFiles::unlink(Segment& segment, bool durably) {
     SegmentId& unlinked = chains_[durably ? 1 : 0].unlinked;
     unlinked = std::max(unlinked, segment.header.segment);

@@ -40,21 +40,12 @@ struct BaseFile {
     static std::optional<BaseFile> parse(ByteSpan data);
 };
 
-/// A segment was removed although no durable base stood for all that it held, or was to hold.
-struct EarlyRemoval {
-    LogIndex first;
-    LogIndex last;
-    bool base_under_way = false;  // a newer base was being written
-};
-
 /// durably: as a power loss would leave them; else as a crash of the process would.
 struct ReplicaFiles {
     broker::Fifo<Segment> segments;     // ascending by id
     std::vector<BaseFile> bases;        // ascending by index
     broker::wal::SyncedEnd synced;      // the later one that the two slots of the hard state tell
     broker::wal::NewestSegment newest;  // the same
-    LogIndex newest_base_begun;         // its file was created
-    std::vector<EarlyRemoval> early_removals;  // for post-mortems; recoveries make legal ones
 
     /// Adds a segment in its place by id, instead of a former one with that id. Returns the place.
     std::size_t insert(Segment fresh);
@@ -73,8 +64,6 @@ struct ReplicaFiles {
     /// Whether a segment from the place `start` on has a frame that truncates the entry at `index`.
     [[nodiscard]] bool truncates(std::size_t start, LogIndex index, bool durably) const;
     [[nodiscard]] std::vector<const Segment*> durable_chain() const;
-    /// Call before the segment loses its name.
-    void note_removal(const Segment& segment);
     /// Marks the segments that are no part of the log. Returns whether a mark changed.
     bool pass_over(bool durably);
     /// The same after this segment got its name, in constant time if it only extends the chain.

@@ -49,7 +49,7 @@ void CommitLedger::on_arrival(const GroupCall& call) {
 void CommitLedger::on_outcome(const GroupCall& call, std::string_view group, Outcome outcome,
                               std::uint64_t now) {
     if (outcome == Outcome::acknowledged && call.first_entry != LogIndex{} &&
-        !logs_.committed(offsets_).holds(call.first_entry, call.place.term)) {
+        !model_[offsets_].committed.holds(call.first_entry, call.place.term)) {
         violations_.about(offsets_, call.first_entry).add("G3.early", call.node, [&] {
             return fmt::format("{} for group {} with success, though entry {} is not committed",
                                call.answered(), group, call.first_entry.value());

@@ -46,10 +46,8 @@ void GenerationRules::check_resumed(std::uint32_t node, broker::Term term, const
     for (const MemberView& member : view.members) {
         auto const known = group.members.find(member.id);
         if (known != group.members.end() && is_earlier(known->second.former_since)) {
-            violations_.add("G2.revived", node, [&] {
-                return fmt::format("n{} resumed group {} with its former member {}", node, name,
-                                   member.id);
-            });
+            require("G2.revived", false, node, "resumed group {} with its former member {}", name,
+                    member.id);
         }
     }
     for (const auto& [number, generation] : group.generations) {
@@ -57,20 +55,16 @@ void GenerationRules::check_resumed(std::uint32_t node, broker::Term term, const
             continue;
         }
         if (number > view.generation) {
-            violations_.add("G2.revived", node, [&, number = number] {
-                return fmt::format(
-                    "n{} resumed generation {} of group {}, whose members know generation {}", node,
+            require("G2.revived", false, node,
+                    "resumed generation {} of group {}, whose members know generation {}",
                     view.generation, name, number);
-            });
         }
         for (const MemberView& member : view.members) {
             auto const told = generation.assignments.find(member.instance.value_or(member.id));
             if (number == view.generation && view.state == GroupState::stable &&
                 told != generation.assignments.end() && told->second != member.assignment) {
-                violations_.add("G1.assignment", node, [&] {
-                    return fmt::format("n{} resumed group {} with another assignment for {}", node,
-                                       name, member.id);
-                });
+                require("G1.assignment", false, node,
+                        "resumed group {} with another assignment for {}", name, member.id);
             }
         }
     }
@@ -104,11 +98,9 @@ void GenerationRules::check_number(std::uint32_t node, const LogPlace& place,
             return;  // this broker is deposed, and cannot store the number
         }
         if (other.told_in && group.may_restart < other.formed) {
-            violations_.add("G1.repeated", node, [&] {
-                return fmt::format(
-                    "n{} began generation {} of group {}, which has been in generation {}", node,
-                    number, name, at->first);
-            });
+            require("G1.repeated", false, node,
+                    "began generation {} of group {}, which has been in generation {}", number,
+                    name, at->first);
         }
     }
     group.generations.erase(group.generations.lower_bound(number), group.generations.end());
@@ -133,12 +125,10 @@ void GenerationRules::check_assignments(std::uint32_t node, const std::string& n
             expected = sent != sync->assignments.end() ? sent->assignment : broker::ByteSpan{};
         }
         if (!expected || !std::ranges::equal(*expected, member.assignment)) {
-            violations_.add("G1.assignment", node, [&] {
-                return fmt::format(
-                    "n{} holds an assignment for {} in generation {} of group {} that the leader "
+            require("G1.assignment", false, node,
+                    "holds an assignment for {} in generation {} of group {} that the leader "
                     "has not sent",
-                    node, member.id, after.generation, name);
-            });
+                    member.id, after.generation, name);
         }
     }
 }

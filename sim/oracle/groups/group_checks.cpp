@@ -30,20 +30,19 @@ KafkaError first_error(const Response& response) {
 
 }  // namespace
 
-GroupChecks::GroupChecks(const Evidence& evidence, PartitionId offsets,
-                         const broker::Tuning& tuning)
+GroupChecks::GroupChecks(const Evidence& evidence)
     : evidence_{evidence},
-      offsets_{offsets},
-      tuning_{tuning.groups},
-      commits_{evidence, offsets},
+      offsets_{evidence.offsets.value()},
+      tuning_{evidence.tuning.groups},
+      commits_{evidence, offsets_},
       generations_{evidence, commits_},
-      resumed_{evidence, tuning.broker},
+      resumed_{evidence, evidence.tuning.broker},
       brokers_(evidence.topics.brokers()) {}
 
 template <class Text>
 void GroupChecks::log(Text text) const {
-    if (trace_ != nullptr) {
-        trace_->line(text);
+    if (evidence_.trace != nullptr) {
+        evidence_.trace->line(text);
     }
 }
 
@@ -53,14 +52,20 @@ bool GroupChecks::is_of_lost_log(const LogPlace& place) const {
 
 void GroupChecks::on_loss() {
     ++losses_;
-    lineage_ = evidence_.logs.lineage(offsets_);
+    lineage_ = evidence_.model[offsets_].lineage;
     commits_.on_loss();
     generations_.on_loss();
     resumed_.on_loss();
 }
 
-void GroupChecks::check_log_size(std::uint32_t node, const broker::Node& state) {
-    const CoordinatorView& view = *brokers_[node - 1].view;
+void GroupChecks::on(const HistoryReplaced& e) {
+    if (e.partition == offsets_) {
+        on_loss();
+    }
+}
+
+void GroupChecks::on(const BrokerSettled& e) {
+    const CoordinatorView& view = *brokers_[e.node - 1].view;
     if (!view.term) {
         return;
     }
@@ -74,41 +79,37 @@ void GroupChecks::check_log_size(std::uint32_t node, const broker::Node& state) 
     }
     // The last copy, the records that it began with, and four times the tables since then.
     constexpr std::uint64_t copies = 6;
-    std::uint64_t const bytes = state.replica(offsets_)->records().retained_bytes();
-    evidence_.violations.checked(Rule::l8);
-    if (bytes > tuning_.rewrite_from_bytes * 2 + tables * copies) {
-        evidence_.violations.add("L8.offsets", node, [&] {
-            return fmt::format("n{} keeps {} bytes of offsets, whose latest records take below {}",
-                               node, bytes, tables);
-        });
-    }
+    std::uint64_t const bytes = e.broker.replica(offsets_)->records().retained_bytes();
+    require(evidence_.violations, "L8.offsets",
+            bytes <= tuning_.rewrite_from_bytes * 2 + tables * copies, e.node,
+            "keeps {} bytes of offsets, whose latest records take below {}", bytes, tables);
 }
 
 // ---------------------------------------------------------------------------------------------
 // Requests and steps
 
-std::uint32_t GroupChecks::on_arrival(std::uint32_t node, const broker::RequestReceived& request) {
-    Broker& broker = brokers_[node - 1];
-    GroupCall& call = calls_.try_emplace(++arrivals_, node, request).first->second;
+void GroupChecks::on(const RequestArrived& e) {
+    if (e.request.kind != RequestKind::group) {
+        return;
+    }
+    Broker& broker = brokers_[e.node - 1];
+    e.request.call = ++arrivals_;
+    GroupCall& call = calls_.try_emplace(arrivals_, e.node, *e.received).first->second;
     call.views.push_back(broker.view);
     call.place = {losses_, broker.view->term.value_or(broker::Term{}), ++clock_};
-    const InfoLog& committed = evidence_.logs.committed(offsets_);
-    if (const EntryInfo* const last = committed.at(committed.last_index())) {
-        call.committed_term = last->term;
-    }
+    call.committed_term = evidence_.model[offsets_].committed.last().term;
     broker.arriving = &call;
     if (broker.view->term) {
         commits_.on_arrival(call);
     }
-    return arrivals_;
 }
 
-void GroupChecks::on_step(std::uint32_t node, const broker::Node& state, const broker::Event& event,
-                          Time now) {
-    if (evidence_.logs.lineage(offsets_) != lineage_) {
+void GroupChecks::on(const StepHandled& e) {
+    const auto& [node, state, now] = static_cast<const AtBroker&>(e);
+    if (evidence_.model[offsets_].lineage != lineage_) {
         on_loss();
     }
-    if (const auto* const closed = std::get_if<broker::ConnectionClosed>(&event)) {
+    if (const auto* const closed = std::get_if<broker::ConnectionClosed>(&e.cause)) {
         on_closed(node, closed->connection, now);
     }
     Broker& broker = brokers_[node - 1];
@@ -217,7 +218,8 @@ void GroupChecks::on_closed(std::uint32_t node, broker::ConnectionId connection,
     }
 }
 
-void GroupChecks::on_down(std::uint32_t node) {
+void GroupChecks::on(const ProcessEnded& e) {
+    std::uint32_t const node = e.node;
     brokers_[node - 1] = {};
     std::erase_if(calls_, [node](const auto& each) { return each.second.node == node; });
 }
@@ -225,12 +227,16 @@ void GroupChecks::on_down(std::uint32_t node) {
 // ---------------------------------------------------------------------------------------------
 // Answers
 
-void GroupChecks::on_response(std::uint32_t number, ByteSpan payload, Time now) {
-    auto const at = calls_.find(number);
-    broker::Result<protocol::ResponseFrame> const frame = protocol::decode_response_frame(payload);
+void GroupChecks::on(const Answered& e) {
+    if (e.request.kind != RequestKind::group) {
+        return;
+    }
+    auto const at = calls_.find(e.request.call);
+    broker::Result<protocol::ResponseFrame> const frame =
+        protocol::decode_response_frame(e.payload);
     if (at != calls_.end() && frame) {
         evidence_.violations.checked(Rule::g6);
-        end_call(number, check_answer(at->second, frame->body), now);
+        end_call(e.request.call, check_answer(at->second, frame->body), e.now);
     }
 }
 

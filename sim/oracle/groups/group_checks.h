@@ -1,5 +1,5 @@
-// GroupChecks: passes the requests, steps and answers of all coordinators to the rules G1 to G3, G5
-// and G6. Nodes are numbered from 1, and times are those of the node's monotonic clock.
+// GroupChecks: keeps a view of each coordinator and its open requests, and applies the rules G1 to
+// G3, G5 and G6 to them. Times are those of the node's monotonic clock.
 #pragma once
 
 #include "sim/engine/trace.h"
@@ -18,26 +18,19 @@ namespace brokersim {
 
 class GroupChecks {
 public:
-    /// offsets: the partition of `__consumer_offsets`.
-    GroupChecks(const Evidence& evidence, PartitionId offsets, const broker::Tuning& tuning);
+    explicit GroupChecks(const Evidence& evidence);
+    static bool applies(const Evidence& evidence) { return evidence.offsets.has_value(); }
 
-    /// Adds the changes of groups, and the errors in answers, to the log of the run.
-    void log_to(Trace& trace) { trace_ = &trace; }
-    /// The node's next step handles this request. Returns the number for on_response().
-    [[nodiscard]] std::uint32_t on_arrival(std::uint32_t node,
-                                           const broker::RequestReceived& request);
-    /// Precedes the responses of the step.
-    void on_step(std::uint32_t node, const broker::Node& state, const broker::Event& event,
-                 Time now);
-    /// payload: without the length prefix.
-    void on_response(std::uint32_t number, ByteSpan payload, Time now);
-    /// The node has closed the connection, or has learned of its end.
-    void on_closed(std::uint32_t node, broker::ConnectionId connection, Time now);
-    void on_down(std::uint32_t node);
-    /// L8: once the cluster has settled, the log of offsets is not much longer than its tables.
-    void check_log_size(std::uint32_t node, const broker::Node& state);
-    /// The log of offsets has legally lost committed entries.
-    void on_loss();
+    void on(const RequestArrived& e);
+    void on(const StepHandled& e);
+    void on(const HistoryReplaced& e);
+    void on(const Answered& e);
+    void on(const ConnectionClosing& e) {
+        on_closed(e.node, broker::ConnectionId{std::uint64_t{e.id} + 1}, e.now);
+    }
+    void on(const ProcessEnded& e);
+    /// L8: the log of offsets is not much longer than its tables.
+    void on(const BrokerSettled& e);
 
 private:
     struct Broker {
@@ -47,6 +40,10 @@ private:
         GroupCall* arriving = nullptr;
     };
 
+    /// The node has closed the connection, or has learned of its end.
+    void on_closed(std::uint32_t node, broker::ConnectionId connection, Time now);
+    /// The log of offsets has legally lost committed entries.
+    void on_loss();
     void on_new_view(std::uint32_t node, const CoordinatorView& before, const GroupCall* call,
                      Time now);
     /// Returns the member id of a successful JoinGroup answer, else nothing.
@@ -65,7 +62,6 @@ private:
     [[nodiscard]] bool is_of_lost_log(const LogPlace& place) const;
 
     Evidence evidence_;
-    Trace* trace_ = nullptr;
     PartitionId offsets_;
     broker::GroupTuning tuning_;
     CommitLedger commits_;

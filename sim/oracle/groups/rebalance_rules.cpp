@@ -115,7 +115,7 @@ bool proposes_more(const GroupCall& call, const GroupView& group, const broker::
 RebalanceRules::RebalanceRules(const Evidence& evidence, const broker::GroupTuning& tuning,
                                std::uint32_t node, std::string name, const GroupView& view,
                                Time now)
-    : Checker{evidence}, tuning_{tuning}, node_{node}, name_{std::move(name)}, emptied_{now} {
+    : Checker{evidence}, limits_{tuning}, node_{node}, name_{std::move(name)}, emptied_{now} {
     for (const MemberView& member : view.members) {
         sessions_[member.id] = {
             .earliest_start = now, .latest_start = now, .is_newcomer = false, .is_resumed = true};
@@ -289,7 +289,7 @@ bool RebalanceRules::check_removals(const GroupView& before, const GroupView& af
     const JoinGroupRequest* const join = join_of(call);
     // Once one request has waited too long for the log, all that wait fail.
     auto const is_overdue = [&](const GroupCall* waiting) {
-        return now >= waiting->arrived_at + tuning_.commit_timeout;
+        return now >= waiting->arrived_at + limits_.commit_timeout;
     };
     bool const may_have_failed =
         before.is_formed() && std::ranges::any_of(sessions_, [&](const auto& each) {
@@ -368,7 +368,7 @@ void RebalanceRules::check_rebalance(const GroupView& before, const GroupView& a
 
 void RebalanceRules::begin_rebalance(const GroupView& before, const GroupView& after, Time now) {
     began_ = overdue_from_ = now;
-    settles_at_ = before.members.empty() ? now + tuning_.initial_delay : now;
+    settles_at_ = before.members.empty() ? now + limits_.initial_delay : now;
     shortest_timeout_ = longest_timeout_ = rebalance_timeout_of(after);
     for (auto& [id, session] : sessions_) {
         session.may_owe_sync_since = session.owes_sync_since = std::nullopt;
@@ -425,7 +425,7 @@ void RebalanceRules::check_timeouts(const GroupView& group, Time now) {
         }
     }
     if (group.has_record && group.members.empty() && !may_have_offsets_ &&
-        now > emptied_ + tuning_.empty_retention) {
+        now > emptied_ + limits_.empty_retention) {
         report("G5.kept", [] { return "keeps the generation, without members or offsets"; });
     }
     if (group.state != GroupState::preparing) {

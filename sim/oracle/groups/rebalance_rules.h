@@ -72,7 +72,7 @@ private:
     template <class Text>
     void report(const char* id, Text text);
 
-    broker::GroupTuning tuning_;
+    broker::GroupTuning limits_;
     std::uint32_t node_;
     std::string name_;
     std::map<std::string, Session, std::less<>> sessions_;  // by member id

@@ -59,10 +59,8 @@ void ResumedGroups::on_resumed(std::uint32_t node, const CoordinatorView& view) 
         };
         violations_.checked(Rule::g5);
         if (group.is_first_stored && std::ranges::none_of(group.states, explains)) {
-            violations_.add("G5.resumed", node, [&, &of = name, &states = group.states] {
-                return fmt::format("n{} resumed group {} as {}; clients last knew it as {}", node,
-                                   of, text_of(resumed), text_of(states.front().group));
-            });
+            require("G5.resumed", false, node, "resumed group {} as {}; clients last knew it as {}",
+                    name, text_of(resumed), text_of(group.states.front().group));
         }
     }
 }

@@ -1,48 +1,60 @@
 // Anchors: R7 and R8 for permanent commits, in the modes where entries commit before they are
 // synced. Snapshots and changes of members rely on the anchor, and so do the rules about them.
-//
-//   R7.anchor  a leader's anchor reaches an entry that no quorum has synced
-//   R8.anchor  or one of an earlier term, which a later leader can still replace
-//   R12.synced a follower reports as synced an entry that is not its leader's
 #pragma once
 
 #include "sim/oracle/invariants/checker.h"
-#include "sim/oracle/invariants/memberships.h"
-#include "sim/oracle/invariants/per_replica.h"
-
-#include <cstdint>
 
 namespace brokersim {
 
 class Anchors : Checker {
 public:
-    Anchors(const Evidence& evidence, const broker::Tuning& tuning)
-        : Checker{evidence},
-          applies_{tuning.wal.durability != broker::Durability::fsync},
-          members_{topics_},
-          seen_{topics_} {}
-
-    void on(const BecameLeader& event) {
-        const auto& [node, leader, now] = event;
-        seen_.at(node, leader.partition()) = leader.raft().anchor();
+    using Checker::Checker;
+    static bool applies(const Evidence& evidence) {
+        return evidence.tuning.wal.durability != broker::Durability::fsync;
     }
-    void on(const LeaderStepped& event) {
-        const auto& [node, leader] = event;
-        if (applies_ && leader.raft().anchor() > seen_.at(node, leader.partition())) {
-            check(node, leader);
+
+    void on(const BecameLeader& e) { seen_[e] = e.raft().anchor(); }
+
+    void on(const ReplyHandled<MessageKind::heartbeat_reply>& e) {
+        if (e.reply.index > seen_[e]) {
+            require("R12.synced", may_have_synced(e, e.from(), e.reply.index), e.reply.from.value(),
+                    "reports entry {} of {} as synced, and lacks that entry of its leader n{}",
+                    e.reply.index, e.model.name, e.node);
         }
     }
-    void on(const ReplyHandled<MessageKind::heartbeat_reply>& event);
+
+    void on(const LeaderStepped& e) {
+        LogIndex const anchor = e.raft().anchor();
+        if (anchor <= seen_[e] || e.log().at(anchor) == nullptr) {
+            return;
+        }
+        require("R8.anchor", e.log()[anchor].term == e.raft().term(), e.node,
+                "leads {} in term {} and takes entry {} for permanent, which is of an earlier term",
+                e.model.name, e.raft().term(), anchor);
+        auto const has_synced = [&](const Configuration& members) {
+            return has_quorum(members, [&](const broker::Member& voter) {
+                return may_have_synced(e, voter, anchor);
+            });
+        };
+        require("R7.anchor", e.log().any_members_since(std::exchange(seen_[e], anchor), has_synced),
+                e.node,
+                "leads {} in term {} and takes entry {} for permanent, which no quorum has synced",
+                e.model.name, e.raft().term(), anchor);
+    }
 
 private:
     /// Since its reply, a voter may have lost the entry, or replaced it for a later leader.
-    [[nodiscard]] bool may_have_synced(const broker::Member& voter, PartitionId partition,
-                                       LossLedger::EntryKey entry, Term term) const;
-    void check(std::uint32_t node, const broker::Replica& leader);
+    [[nodiscard]] bool may_have_synced(const AtReplica& leader, const broker::Member& voter,
+                                       LogIndex index) const {
+        const EntryInfo* const entry = leader.log().at(index);
+        PartitionId const partition = leader.model.id;
+        return entry != nullptr &&
+               (disks_.durable_log(voter.id.value(), partition).holds(index, entry->chain) ||
+                model_.losses.reason(voter, partition, index, entry->chain) ||
+                disks_.term_of(voter, partition) > leader.raft().term());
+    }
 
-    bool applies_;
-    Memberships members_;
-    PerReplica<LogIndex> seen_;
+    PerReplica<LogIndex> seen_{topics_};
 };
 
 }  // namespace brokersim

@@ -1,105 +1,113 @@
-// CommitRules: what is committed, and whether it stays so. Checks R2, R4, R6, R7, R8, R13, R15,
-// R17, B2 and, of the commit index, R9.
-//
-// A power loss may legally take stored entries (see loss_ledger.h), and a quorum without them may
-// elect a leader that overwrites committed ones. When that leader commits in its own term, the
-// committed log is cut to what it holds, provided that the first entry that goes may be lost. R6,
-// R7, R9 and R13 continue from there. All checks are O(1) per entry or event.
+// CommitRules: a commit is the same on every node, on a quorum, of the leader's term, and
+// permanent. Checks R2, R4, R6, R7, R8, R13, R17, B2 and, of the commit index, R9 and R15.
 #pragma once
 
 #include "sim/oracle/invariants/checker.h"
-#include "sim/oracle/invariants/election_rules.h"
-#include "sim/oracle/invariants/entry_rules.h"
-#include "sim/oracle/invariants/leader_lineage.h"
-#include "sim/oracle/invariants/memberships.h"
-#include "sim/oracle/shared_log.h"
-
-#include <cstdint>
-#include <map>
-#include <utility>
-#include <vector>
 
 namespace brokersim {
 
 class CommitRules : Checker {
 public:
-    /// The other rules must outlive these. entries: sees each entry that is new in the committed
-    /// log.
-    CommitRules(const Evidence& evidence, const ElectionRules& elections, EntryRules& entries);
+    using Checker::Checker;
 
-    /// R4.
-    void on_leader(std::uint32_t node, PartitionId partition, Term term);
-    /// end_before: of the node's log, before this step. Returns the first entry of the committed
-    /// log that was replaced, after a legal loss; 0: none was.
-    LogIndex on_committed(std::uint32_t node, const broker::Replica& current, LogIndex commit,
-                          LogIndex end_before);
-    /// Returns whether the node had applied what it cuts.
-    bool on_truncated(std::uint32_t node, const broker::Fact& fact);
-    /// The node took a snapshot from a leader. Returns whether it replaces entries that the node
-    /// had applied and that may legally be lost.
-    bool on_installed(std::uint32_t node, const broker::Replica& current);
-    /// The node's log begins behind this snapshot.
-    void begin_behind(std::uint32_t node, PartitionId partition,
-                      const broker::raft::Snapshot& snapshot);
-    /// The node deleted its replica.
-    void on_deleted(std::uint32_t node, PartitionId partition);
-    /// The node's memory is gone, and of its disk there may be less.
-    void on_down(std::uint32_t node, PartitionId partition);
-    void spill(SpillFile& file) const;
+    void on(const Elected& e) {
+        require("R4", e.log().agrees(e.model.committed, e.owed), e.about(e.owed),
+                "leads term {} of {} without the committed entry {} of term {}", e.term,
+                e.model.name, e.owed, e.model.committed[e.owed].term);
+    }
+
+    void on(const Truncating& e) {
+        // A leader may truncate in the step in which it steps down, but then in a later term.
+        require("R2", e.state().leads_in != e.term, e.node,
+                "leads {} in term {} and truncated its log at index {}", e.model.name, e.term,
+                e.first);
+        LogIndex const fixed = std::max(e.state().commit, e.model.committed_before(e.term.next()));
+        bool const is_committed = e.first <= fixed && e.log().agrees(e.model.committed, e.first);
+        require("R13", !is_committed || !e.model.is_owed(e.first, e.term), e.about(e.first),
+                "truncated committed entry {} of {}", e.first, e.model.name);
+    }
+
+    void on(const Committing& e) {
+        require("R9.commit", e.commit >= e.state().commit, e.node,
+                "lowered the commit index of {} from {} to {}", e.model.name, e.state().commit,
+                e.commit);
+        require("R15", e.commit <= e.log().last_index(), e.node,
+                "committed {} of {} beyond its log end {}", e.commit, e.model.name,
+                e.log().last_index());
+    }
+
+    void on(const Committed& e) {
+        LogIndex const other =
+            e.log().first_difference(e.model.committed, std::min(e.commit, e.known));
+        require("R6", other == LogIndex{}, e.about(other),
+                "reports (index {}, term {}) of {} as committed; another node had reported another "
+                "entry there, of term {}",
+                other, e.log()[other].term, e.model.name, e.model.committed[other].term);
+        if (e.is_first) {
+            check_acknowledged(e);
+        }
+        if (e.raft().is_leader()) {
+            check_quorum(e);
+        }
+    }
+
+    void on(const ReplicaDeleting& e) {
+        require("R17.deleted", e.model.committed.ends(), e.node,
+                "deleted its replica of {}, and no committed entry ends it", e.model.name);
+    }
+    void on(const Truncated& e) { check_copies(e.node, e.model); }
+    void on(const ProcessEnded& e) {
+        for (const PartitionModel& partition : model_.partitions) {
+            check_copies(e.node, partition);
+        }
+    }
 
 private:
-    /// Snapshots cover only entries that a quorum has synced, so only silent damage beyond the
-    /// budget can leave one of an abandoned history. After other losses it violates R22.
-    void maybe_abandon(PartitionId partition, const InfoLog& log, LogIndex last);
-
-    /// The first report that an entry is committed.
-    struct Source {
-        std::uint32_t node = 0;
-        std::uint64_t event = 0;
-
-        friend bool operator==(const Source&, const Source&) = default;
-    };
-    struct Partition {
-        SharedLog<Source> committed_by;         // R6, by index - 1
-        std::map<Term, LogIndex> last_by_term;  // R4: that the term's leader committed
-        LeaderLineage leaders;
-    };
-
-    LogIndex& commit_of(std::uint32_t node, PartitionId partition) {
-        return commits_[(node - 1) * partitions_.size() + partition.value()];
+    void check_acknowledged(const Committed& e) {
+        LogIndex const last = e.model.promises.acknowledged_entry;
+        Term const term = e.raft().term();
+        // A node that wins an older term late cannot know of later ones.
+        bool const is_owed = e.model.committed[last].term < term && e.model.is_owed(last, term);
+        require("B2", !is_owed || e.log().agrees(e.model.committed, last), e.node,
+                "begins to commit in term {} of {} without entry {}, which was acknowledged "
+                "(acks=all)",
+                term, e.model.name, last);
     }
-    /// The last entry that leaders of terms before this one committed, and in which term; 0: none.
-    [[nodiscard]] std::pair<Term, LogIndex> last_committed(PartitionId partition,
-                                                           Term before) const;
-    /// Whether a legal loss excuses the leader of this term for lacking the entry.
-    [[nodiscard]] bool may_lack(PartitionId partition, LogIndex index, const EntryInfo& entry,
-                                Term leader) const;
-    /// Adds entry `index` of the node's log to the committed log, as the first to report it.
-    void commit_first(std::uint32_t node, PartitionId partition, LogIndex index);
-    /// R6 of all entries that the node now calls committed.
-    void check_same(std::uint32_t node, PartitionId partition, LogIndex commit);
-    /// R7 and R8.
-    void check_quorum(std::uint32_t node, const broker::Replica& current, LogIndex commit,
-                      LogIndex end_before);
-    /// B2, when a leader commits for the first time in its own term.
-    void check_acknowledged(std::uint32_t node, PartitionId partition, Term term);
-    /// R17. node: whose disk or log just changed.
-    void check_copies(std::uint32_t node, PartitionId partition);
-    /// The first index at which the committed entries of a node in `term` differ from the committed
-    /// log, if a legal loss explains the difference; else 0.
-    [[nodiscard]] LogIndex legal_divergence(std::uint32_t node, PartitionId partition,
-                                            LogIndex commit, Term term) const;
-    /// Replaces the committed log from `first` on by what this leader just committed in its own
-    /// term.
-    void replace_committed(std::uint32_t node, PartitionId partition, LogIndex first,
-                           LogIndex commit, Term term);
 
-    LossLedger& ledger_;  // losses_, to record legal truncations
-    const ElectionRules& elections_;
-    EntryRules& entries_;
-    Memberships members_;
-    std::vector<LogIndex> commits_;  // by replica: the commit index last seen in this incarnation
-    std::vector<Partition> partitions_;
+    void check_quorum(const Committed& e) {
+        auto const stores = e.model.stores(e.log(), e.commit);
+        // A leader counts by the last configuration in its log, committed or not (Raft paper, 6).
+        // The count may have allowed it to append the next one in the same step.
+        if (e.log().any_members_since(
+                std::max(e.end_before, e.commit),
+                [&](const Configuration& members) { return has_quorum(members, stores); })) {
+            violations_.checked(Rule::r7);
+        } else {
+            const std::vector<broker::Member>& voters = e.log().members().voters;
+            require("R7", false, e.about(e.commit),
+                    "committed index {} of {} in term {}; stored on {} of {} voters", e.commit,
+                    e.model.name, e.raft().term(), std::ranges::count_if(voters, stores),
+                    voters.size());
+        }
+        require("R8", e.log()[e.commit].term == e.raft().term(), e.about(e.commit),
+                "committed index {} of {}, of term {}, by counting in term {}", e.commit,
+                e.model.name, e.log()[e.commit].term, e.raft().term());
+    }
+
+    /// A node that lacks an earlier entry lacks the last one, too.
+    void check_copies(std::uint32_t node, const PartitionModel& partition) {
+        LogIndex const last = partition.committed.last_index();
+        if (partition.has_ended || !partition.is_owed(last)) {
+            return;
+        }
+        const Configuration& members = partition.committed.members();
+        auto const stores = partition.stores(partition.committed, last);
+        require(
+            "R17", meets_every_quorum(members, stores), {node, partition.id, last},
+            "has crashed or truncated, and committed index {} of {} is stored on {} of {} voters",
+            last, partition.name, std::ranges::count_if(members.voters, stores),
+            members.voters.size());
+    }
 };
 
 }  // namespace brokersim

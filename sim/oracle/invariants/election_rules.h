@@ -1,55 +1,57 @@
-// ElectionRules: who leads each term, and the votes on the disks. Checks R1, R10 and the durable
-// part of R9.
+// ElectionRules: one leader per term (R1), and the terms and votes on the disks (R9, R10).
 #pragma once
 
 #include "sim/oracle/invariants/checker.h"
 
-#include <cstdint>
 #include <map>
-#include <optional>
-#include <utility>
-#include <vector>
 
 namespace brokersim {
 
 class ElectionRules : Checker {
 public:
-    explicit ElectionRules(const Evidence& evidence);
+    using Checker::Checker;
 
-    void on_leader(std::uint32_t node, const broker::Fact& fact);
-    void on_stepped_down(std::uint32_t node, PartitionId partition) {
-        replica(node, partition).leads_in.reset();
+    void on(const Elected& e) {
+        std::uint32_t const first =
+            leaders_.try_emplace({e.model.id, e.term}, e.node).first->second;
+        require("R1", first == e.node, 0, "term {} of {} has two leaders: n{} and n{}", e.term,
+                e.model.name, first, e.node);
     }
-    /// Something became durable on this node.
-    void on_disk(std::uint32_t node, PartitionId partition);
-    /// The node's disk is another one. That makes it another voter, which has not voted yet.
-    void on_replaced(std::uint32_t node);
-    /// The term that the node leads; nothing: it does not.
-    [[nodiscard]] std::optional<Term> leads_in(std::uint32_t node, PartitionId partition) const {
-        return replicas_[(node - 1) * partitions_.size() + partition.value()].leads_in;
+
+    void on(const DiskChanged& e) {
+        Voter& voter = voters_[e];
+        HardState const now = disks_.hard_state(e.node, e.model.id);
+        HardState const before = std::exchange(voter.durable, now);
+        if (now == before) {
+            return;
+        }
+        require("R9.vote", continues(before, now), e.node,
+                "changed the durable (term, vote) of {} from ({}, {}) to ({}, {})", e.model.name,
+                before.term, before.vote, now.term, now.vote);
+        if (now.vote != broker::BrokerId{}) {
+            broker::BrokerId const first = voter.votes.emplace(now.term, now.vote).first->second;
+            require("R10", first == now.vote, e.node, "voted in term {} of {} for {} and for {}",
+                    now.term, e.model.name, first, now.vote);
+        }
     }
-    /// How often a node became the leader of a partition.
-    [[nodiscard]] std::uint64_t elections(PartitionId partition) const {
-        return partitions_[partition.value()].elections;
+
+    void on(const DiskEmptied& e) { voters_.reset(e.node); }
+
+    /// Whether a voter in the state `before` may reach the state `now`.
+    static bool continues(const HardState& before, const HardState& now) {
+        return now.term > before.term ||
+               (now.term == before.term &&
+                (before.vote == broker::BrokerId{} || now.vote == before.vote));
     }
 
 private:
-    struct Replica {
+    struct Voter {
         HardState durable;
-        std::optional<Term> leads_in;
-    };
-    struct Partition {
-        std::uint64_t elections = 0;                                       // L5
-        std::map<Term, std::uint32_t> leaders;                             // R1
-        std::map<std::pair<std::uint32_t, Term>, broker::BrokerId> votes;  // R10
+        std::map<Term, broker::BrokerId> votes;
     };
 
-    Replica& replica(std::uint32_t node, PartitionId partition) {
-        return replicas_[(node - 1) * partitions_.size() + partition.value()];
-    }
-
-    std::vector<Replica> replicas_;
-    std::vector<Partition> partitions_;
+    std::map<std::pair<PartitionId, Term>, std::uint32_t> leaders_;
+    PerReplica<Voter> voters_{topics_};
 };
 
 }  // namespace brokersim

@@ -6,44 +6,89 @@
 //   R26.ignored    a voter that could campaign receives timeout_now, and does not
 #pragma once
 
+#include "sim/oracle/datagram_partition.h"
 #include "sim/oracle/invariants/checker.h"
 
-#include <cstdint>
 #include <map>
 #include <set>
-#include <utility>
 
 namespace brokersim {
 
 class Handovers : Checker {
 public:
-    explicit Handovers(const Evidence& evidence) : Checker{evidence} {}
+    using Checker::Checker;
 
-    void on(const StepBegan& event) {
-        const auto& [node, state] = event;
-        if (!owed_.empty()) {
-            check_told(node);
+    void on(const StepBegan& e) {
+        if (auto const owed = owed_.lower_bound({e.node, {}});
+            owed != owed_.end() && owed->first == e.node) {
+            require("R26.untold", false, e.node,
+                    "gives up {} and tells no voter to campaign, though one stores its whole log",
+                    model_[owed->second].name);
+            owed_.erase(owed);
         }
-        if (state.state() != broker::NodeState::running) {
-            check_offered(node, state);
+        broker::NodeState const state = e.broker.state();
+        if ((state == broker::NodeState::handover || state == broker::NodeState::syncing) &&
+            offered_.insert(e.node).second) {
+            for (const PartitionModel& partition : model_.partitions) {
+                const broker::Replica* const replica = e.broker.replica(partition.id);
+                if (replica != nullptr && replica->leads() && !replica->records().ending()) {
+                    check_offered({{e.node, partition, e.now}, e.broker, *replica});
+                }
+            }
         }
     }
-    void on(const LeaderStepped& event) {
-        const auto& [node, leader] = event;
-        if (std::get<broker::raft::Leader>(leader.raft().role()).transfer() || !leaving_.empty()) {
-            follow(node, leader);
+
+    void on(const LeaderStepped& e) {
+        const auto& transfer = e.leader().transfer();
+        if (!transfer && e.raft().membership().is_voter()) {
+            leaving_[e] = {};
+            return;
+        }
+        Leaving now{.term = e.raft().term(), .all_could_lead = !transfer};
+        for (const broker::raft::Peer& peer : e.leader().peers()) {
+            now.has_ready_target |= transfer && peer.member == transfer->to &&
+                                    peer.progress.match() == e.raft().log().last_index();
+            now.all_could_lead &= !e.raft().configuration().is_voter(peer.member) ||
+                                  (peer.contact.may_lead && peer.contact.heard_lately());
+        }
+        // Each transfer sends one timeout_now, also if a change of members appends a further entry.
+        if (!transfer || !leaving_[e].has_ready_target) {
+            leaving_[e] = now;
+            expect_timeout_now(e, now.has_ready_target);
         }
     }
-    void on(const LeaderReconfigured& event);
-    void on(const SteppedDown& event);
-    void on(const MessageSent<MessageKind::timeout_now>& event) {
-        owed_.erase({event.node, event.partition});
+
+    /// A reply has committed its removal. Unlike that to a heartbeat, it declines no leadership.
+    void on(const SteppedDown& e) {
+        Leaving const leaving = std::exchange(leaving_[e], {});
+        const auto* const datagram = std::get_if<broker::DatagramReceived>(&e.cause);
+        expect_timeout_now(e, datagram != nullptr && leaving.all_could_lead &&
+                                  datagram_kind(datagram->bytes) == MessageKind::append_reply &&
+                                  leaving.term == e.raft().term() &&
+                                  e.raft().anchor() == e.raft().log().last_index());
     }
-    void on(const MessageHandled<MessageKind::timeout_now>& event);
-    void on(const ProcessEnded& event);
+
+    void on(const MessageSent<MessageKind::timeout_now>& e) { owed_.erase({e.node, e.model.id}); }
+
+    void on(const MessageHandled<MessageKind::timeout_now>& e) {
+        const broker::raft::Raft& raft = e.raft();
+        bool const could_campaign =
+            member(e.node) == broker::Member{e.message.to, e.message.to_disk} &&
+            raft.term() == e.message.term && raft.leader() == e.message.from &&
+            raft.membership().is_voter() && raft.ballot().can_vote() &&
+            raft.stable() == raft.log().last_index();
+        require("R26.ignored", !could_campaign, e.node,
+                "does not campaign for {}, though its leader {} tells it to", e.model.name,
+                e.message.from);
+    }
+
+    void on(const ProcessEnded& e) {
+        leaving_.reset(e.node);
+        std::erase_if(owed_, [&](const auto& owed) { return owed.first == e.node; });
+        offered_.erase(e.node);
+    }
 
 private:
-    using Key = std::pair<std::uint32_t, PartitionId>;
     /// A leader that transfers its leadership or has removed itself, after its last step.
     struct Leaving {
         Term term;
@@ -51,13 +96,25 @@ private:
         bool all_could_lead = false;    // the other voters, and no transfer is open
     };
 
-    void follow(std::uint32_t node, const broker::Replica& replica);
-    void expect_timeout_now(std::uint32_t node, const broker::Replica& replica);
-    void check_told(std::uint32_t node);
-    void check_offered(std::uint32_t node, const broker::Node& state);
+    /// The log holds a message back until its term is durable.
+    void expect_timeout_now(const AtReplica& e, bool is_due) {
+        if (is_due && e.replica.wal().hard_state().is_current_durable()) {
+            owed_.emplace(e.node, e.model.id);
+        }
+    }
 
-    std::map<Key, Leaving> leaving_;
-    std::set<Key> owed_;               // a timeout_now, by the end of the step
+    void check_offered(const AtReplica& e) {
+        const Configuration& members = e.raft().configuration();
+        bool const hears_voter = std::ranges::any_of(e.leader().peers(), [&](const auto& peer) {
+            return members.is_voter(peer.member) && peer.contact.heard_lately();
+        });
+        bool const waits = e.leader().transfer() && e.broker.state() == broker::NodeState::handover;
+        require("R26.unoffered", waits || members.joint() || !hears_voter, e.node,
+                "stops without handing {} over, though it hears another voter", e.model.name);
+    }
+
+    PerReplica<Leaving> leaving_{topics_};
+    std::set<std::pair<std::uint32_t, PartitionId>> owed_;  // a timeout_now, by the end of the step
     std::set<std::uint32_t> offered_;  // nodes whose stop has reached its handover
 };
 

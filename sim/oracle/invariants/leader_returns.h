@@ -7,39 +7,69 @@
 #pragma once
 
 #include "broker_core/broker/hand_back.h"
+#include "sim/clients/user_partitions.h"
 #include "sim/oracle/invariants/checker.h"
-#include "sim/oracle/invariants/per_replica.h"
 #include "sim/oracle/progress_watch.h"
-
-#include <cstdint>
-#include <vector>
 
 namespace brokersim {
 
 class LeaderReturns : Checker {
 public:
-    LeaderReturns(const Evidence& evidence, const broker::Tuning& tuning);
-
-    void on(const PartitionStepped& event) {
-        if (after_ != Duration{}) {
-            look_at(event);
-        }
+    using Checker::Checker;
+    static bool applies(const Evidence& evidence) {
+        return evidence.tuning.broker.preferred_leader_after != Duration{};
     }
-    /// should: the leadership should go to the preferred replica.
+
+    void on(const ReplicaStepped& e) {
+        look(e, should_return(e), e.broker.probes().count(broker::Probe::leadership_returned));
+    }
+    void on(const ProcessEnded& e) { able_.reset(e.node); }
+
     /// transfers: to preferred replicas, since the node started.
-    void look(std::uint32_t node, PartitionId partition, bool should, Time now,
-              std::uint64_t transfers);
-    void on(const ProcessEnded& event);
+    void look(const AtPartition& e, bool should_return, std::uint64_t transfers) {
+        able_[e].look(should_return, e.now);
+        if (!should_return) {
+            return;
+        }
+        Duration const longest = broker::HandBack::longest_wait(tuning_);
+        Duration wait = tuning_.broker.preferred_leader_after;
+        for (; transfers > 0 && wait < longest; --transfers) {
+            wait = wait * 2;
+        }
+        Duration const limit = std::min(wait, longest) + tuning_.raft.election_timeout;
+        require("L10", !able_[e].lasted(limit, e.now), e.node,
+                "has led {} for {} although the preferred replica could have led it all the time",
+                e.model.name, limit);
+    }
 
 private:
-    void look_at(const PartitionStepped& event);
-    [[nodiscard]] Duration limit_after(std::uint64_t transfers) const;
-    [[nodiscard]] bool should_return(const broker::Replica& replica) const;
+    /// Of one leadership with one configuration.
+    struct Preferred {
+        std::pair<Term, LogIndex> since;
+        std::optional<broker::Member> other = {};  // nothing: the leadership stays where it is
+    };
 
-    Duration after_;  // 0: leaderships stay where they are
-    Duration longest_wait_;
-    Duration step_;  // a leader makes a step in far less
-    PerReplica<Lasting> able_;
+    bool should_return(const AtReplica& e) {
+        if (e.broker.state() != broker::NodeState::running || !e.replica.leads()) {
+            return false;
+        }
+        Preferred& preferred = preferred_[e];
+        if (std::pair const now{e.raft().term(), e.log().changed_at()}; preferred.since != now) {
+            const std::vector<broker::Member>& voters = e.log().members().voters;
+            auto const voter = std::ranges::find(
+                voters, topics_.preferred(e.model.id, broker::raft::ids_of(voters)),
+                &broker::Member::id);
+            // The coordinator of the groups stays, too.
+            bool const stays = voter == voters.end() || *voter == member(e.node) ||
+                               is_internal(topics_.topic_of(e.model.id));
+            preferred = {now, stays ? std::nullopt : std::optional{*voter}};
+        }
+        return preferred.other && !e.raft().leadership().transferring() &&
+               e.raft().leadership().could_lead(*preferred.other);
+    }
+
+    PerReplica<Preferred> preferred_{topics_};
+    PerReplica<Lasting> able_{topics_};
 };
 
 }  // namespace brokersim

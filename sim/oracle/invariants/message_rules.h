@@ -1,63 +1,72 @@
-// MessageRules: what must be true of a Raft message when it leaves its broker. Checks R11, R16 of
-// messages between brokers, R18, and R26 of votes and transfers.
+// MessageRules: a Raft message promises only what its sender has stored (R16), and the messages of
+// a term's leader come from one node (R18).
 #pragma once
 
-#include "broker_core/broker/replica.h"
-#include "broker_core/raft/message.h"
 #include "sim/oracle/invariants/checker.h"
-#include "sim/oracle/invariants/memberships.h"
 
-#include <cstdint>
 #include <map>
-#include <optional>
-#include <set>
-#include <utility>
-#include <vector>
 
 namespace brokersim {
 
 class MessageRules : Checker {
 public:
-    explicit MessageRules(const Evidence& evidence);
+    using Checker::Checker;
 
-    void on(const AnyMessageSent& event);
-    void on(const GarbageSent& event);
-    void on(const DeletionReported& event);
-    void on(const MessageHandled<MessageKind::vote>& event);
-    void on(const MessageHandled<MessageKind::vote_reply>& event);
-    void on(const SteppingDown& event);
-    /// The node may not have stored the term in which it stepped down.
-    void on(const ProcessEnded& event);
-    void on(const BecameLeader& event);
+    void on(const GarbageSent& e) {
+        require("R16", false, e.node, "sent a datagram that cannot be decoded");
+    }
+    void on(const DeletionReported& e) {
+        require("R16.deletion", false, e.node, "reports {} as deleted, but it exists",
+                e.model.name);
+    }
+
+    template <MessageKind kind>
+    void on(const MessageSent<kind>& e) {
+        using enum MessageKind;
+        const broker::raft::Message& message = e.message;
+        HardState const durable = disks_.hard_state(e.node, e.model.id);
+        const FoldedLog& stored = disks_.stored_log(e.node, e.model.id);
+        auto const promise = [&](RuleId id, bool holds, const char* what) {
+            require(id, holds, e.about(message.index),
+                    "sent {} to {} for {} in term {} (index {}); stored there: term {}, vote {}, "
+                    "log to {}",
+                    what, message.to, e.model.name, message.term, message.index, durable.term,
+                    durable.vote, stored.last_index());
+        };
+        // A pre-vote names a term that no node has yet, and the reply that grants it repeats it.
+        if (kind != pre_vote && (kind != pre_vote_reply || message.reject)) {
+            promise("R16.term", message.term <= durable.term, "a term that is not durable");
+        }
+        if (kind == vote_reply && !message.reject) {
+            promise("R16.vote", durable.term == message.term && durable.vote == message.to,
+                    "a vote that is not durable");
+        } else if (kind == append_reply && !message.reject) {
+            promise("R16.append", has_entry(stored, e), "an append success that is not stored");
+        } else if (kind == heartbeat_reply) {  // by it, leaders decide what no power loss can undo
+            promise("R16.synced", has_entry(disks_.durable_log(e.node, e.model.id), e),
+                    "the end of its log, which is not synced,");
+        } else if (kind == vote || kind == pre_vote) {
+            const Link* const last = stored.at(message.index);
+            promise("R16.candidacy", (last == nullptr ? Term{} : last->term) == message.log_term,
+                    "a vote request whose last entry is not stored");
+        } else if (kind == append || kind == heartbeat || kind == snapshot || kind == timeout_now) {
+            std::uint32_t const leader =
+                leaders_[e.model.id.value()].try_emplace(message.term, e.node).first->second;
+            require("R18", leader == e.node && message.from.value() == e.node, e.node,
+                    "sends messages as the leader of term {} of {}; that leader is n{}",
+                    message.term, e.model.name, leader);
+        }
+    }
 
 private:
-    /// The last entry that a leader had when it stepped down.
-    struct LedLog {
-        Term stepped_down_in;
-        LossLedger::EntryKey last;
-    };
-    struct Elections {
-        /// What each candidate of a term said of its log: term and index of its last entry.
-        std::map<std::pair<Term, std::uint32_t>, std::pair<Term, LogIndex>> candidates;
-        std::map<Term, std::uint32_t> sources;  // the node that sent messages as its leader
-        std::pair<Term, std::uint32_t> last_source{Term{UINT64_MAX}, 0};  // the row used last
-        std::map<std::pair<Term, std::uint32_t>, std::vector<broker::Member>> votes;  // granted
-        std::set<std::pair<Term, std::uint32_t>> got_late_votes;  // candidates, of earlier terms
-        std::map<broker::Member, Term> asked;  // for its vote; by the last candidate
-        std::map<std::uint32_t, LedLog> led;   // by each node that has stepped down
-    };
-    /// Whether some broker may take the new leader for a voter.
-    [[nodiscard]] bool may_lead(const broker::Member& leader, const broker::Replica& replica) const;
-    /// The end of the log in the node's memory.
-    [[nodiscard]] LossLedger::EntryKey last_entry(std::uint32_t node, PartitionId partition) const;
-    /// Whether the node that is told to campaign stores the last entry of the leader that tells it.
-    [[nodiscard]] bool may_take_over(std::uint32_t leader, PartitionId partition,
-                                     const broker::raft::Message& timeout_now) const;
-    void watch_election(std::uint32_t node, PartitionId partition,
-                        const broker::raft::Message& message, const FoldedLog& log);
+    /// Whether the disk has the entry that the message names, as the sender's log has it.
+    static bool has_entry(const FoldedLog& disk, const AtMessage& e) {
+        const EntryInfo* const own = e.log().at(e.message.index);
+        return own != nullptr ? disk.holds(e.message.index, own->chain)
+                              : e.message.index == LogIndex{};
+    }
 
-    Memberships members_;
-    std::vector<Elections> elections_;  // by partition
+    std::vector<std::map<Term, std::uint32_t>> leaders_{model_.partitions.size()};
 };
 
 }  // namespace brokersim

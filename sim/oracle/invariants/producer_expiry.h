@@ -9,20 +9,36 @@
 #pragma once
 
 #include "sim/oracle/invariants/checker.h"
-#include "sim/oracle/invariants/per_replica.h"
-
-#include <cstdint>
 
 namespace brokersim {
 
 class ProducerExpiry : Checker {
 public:
-    ProducerExpiry(const Evidence& evidence, const broker::Tuning& tuning);
+    using Checker::Checker;
 
-    void on(const BecameLeader& event) {
-        clocks_.at(event.node, event.leader.partition()) = Clock{event.now, event.now};
+    void on(const BecameLeader& e) { clocks_[e] = Clock{e.now, e.now}; }
+
+    void on(const LeaderAppended& e) {
+        const broker::partition::ProducerState& table = e.replica.records().producers();
+        Clock& clock = clocks_[e];
+        for (LogIndex index = e.fact.index; index <= std::min(e.fact.last, e.log().last_index());
+             ++index) {
+            if (e.log()[index].control) {
+                check_mark(e, e.log()[index].clock_ms - e.log()[index.previous()].clock_ms);
+                continue;
+            }
+            clock.counted = std::max(clock.counted, e.now - lag_max_);
+            if (!std::exchange(clock.needs_marks, table.producers().size() > 1)) {
+                clock.unmarked_since = e.now;
+            }
+            require("L8.clock", e.now - clock.unmarked_since <= lag_max_, e.node,
+                    "has not advanced the producer clock of {} for {}", e.model.name,
+                    e.now - clock.unmarked_since);
+            if (index == table.last_index() && std::exchange(clock.has_advanced, false)) {
+                check_table(e, table);
+            }
+        }
     }
-    void on(const LeaderAppended& event);
 
 private:
     struct Clock {
@@ -32,13 +48,39 @@ private:
         bool has_advanced = false;  // since the table was checked
     };
 
-    void on_mark(std::uint32_t node, PartitionId partition, std::int64_t elapsed_ms, Time now);
-    void check_table(std::uint32_t node, PartitionId partition,
-                     const broker::partition::ProducerState& table);
+    void check_mark(const AtPartition& e, std::int64_t elapsed_ms) {
+        if (elapsed_ms == 0) {
+            return;  // another kind of control entry
+        }
+        Clock& clock = clocks_[e];
+        std::int64_t const passed_ms = (e.now - clock.counted).nanoseconds() / 1'000'000;
+        require("B10.clock", elapsed_ms <= passed_ms, e.node,
+                "advances the producer clock of {} by {} ms, and may count at most {} ms",
+                e.model.name, elapsed_ms, passed_ms);
+        clock.counted = clock.counted + Duration{std::min(elapsed_ms, passed_ms) * 1'000'000};
+        clock.unmarked_since = e.now;
+        clock.has_advanced = true;
+    }
 
-    broker::partition::ProducerStateOptions options_;
-    Duration lag_max_;  // of the marks behind a batch
-    PerReplica<Clock> clocks_;
+    void check_table(const AtPartition& e, const broker::partition::ProducerState& table) {
+        std::int64_t const marked_ms = e.log()[table.last_index()].clock_ms;
+        std::int64_t const clock_ms = table.log_time_ms() - broker::partition::log_time_begin_ms;
+        require("B10.clock", clock_ms == marked_ms, e.node,
+                "has the producer clock of {} at {} ms; its log has marked {} ms", e.model.name,
+                clock_ms, marked_ms);
+        auto const is_expired = [&](const auto& producer) {
+            return producer.second.last_use_ms() <= table.log_time_ms() - idle_limit_ms_;
+        };
+        if (table.producers().size() > budgets::expired_producers.limit(tuning_)) {
+            auto const expired = std::ranges::count_if(table.producers(), is_expired);
+            charge(budgets::expired_producers, static_cast<std::uint64_t>(expired), e);
+        }
+    }
+
+    std::int64_t idle_limit_ms_ = idle_limit_ms(tuning_.broker.producer_expiry);
+    /// Of the marks behind a batch.
+    Duration lag_max_ = Duration{idle_limit_ms_ * 1'000'000} - tuning_.broker.producer_expiry;
+    PerReplica<Clock> clocks_{topics_};
 };
 
 }  // namespace brokersim

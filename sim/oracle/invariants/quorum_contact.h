@@ -6,37 +6,57 @@
 #pragma once
 
 #include "sim/oracle/invariants/checker.h"
-#include "sim/oracle/invariants/per_replica.h"
-
-#include <cstdint>
-#include <vector>
 
 namespace brokersim {
 
 class QuorumContact : Checker {
 public:
-    explicit QuorumContact(const Evidence& evidence) : Checker{evidence}, periods_{topics_} {}
+    using Checker::Checker;
 
-    void on(const AnyReplyHandled& event);
-    void on(const StaleReply& event);
-    void on(const LeaderStepped& event);
+    void on(const AnyReplyHandled& e) {
+        Period& period = periods_[e];
+        row_of(period.heard, e.from());
+        if (follow(e, period)) {  // the leader may have looked before it handled the answer
+            row_of(period.heard, e.from());
+        }
+    }
+    void on(const LeaderStepped& e) { follow(e, periods_[e]); }
 
 private:
+    struct Heard {
+        broker::Member member;
+    };
     /// Between two looks of a leader.
     struct Period {
         Term term;
         Time ends;
         LogIndex changed;     // the last change of members
         bool excused = true;  // the first one of a leadership, or one with a change of members
-        std::vector<broker::Member> heard;
-        std::vector<broker::Member> heard_late;  // in answers of earlier terms
+        std::vector<Heard> heard = {};
     };
 
-    /// The period is over, and the node goes on leading.
-    [[gnu::noinline]] void check_heard(std::uint32_t node, const broker::Replica& leader,
-                                       const Period& period);
+    /// Returns whether a new period has begun.
+    bool follow(const AtReplica& e, Period& period) {
+        Time const ends = e.leader().peers().period_end();
+        bool const goes_on =
+            period.term == e.raft().term() && period.changed == e.log().changed_at();
+        if (goes_on && period.ends == ends) {
+            return false;
+        }
+        auto const has_answered = [&](const broker::Member& voter) {
+            return voter == member(e.node) ||
+                   std::ranges::count(period.heard, voter, &Heard::member) > 0;
+        };
+        if (goes_on && !period.excused) {
+            require("R26.contact", has_quorum(e.raft().configuration(), has_answered), e.node,
+                    "goes on leading {} in term {}, though no quorum answers it", e.model.name,
+                    period.term);
+        }
+        period = {e.raft().term(), ends, e.log().changed_at(), !goes_on};
+        return true;
+    }
 
-    PerReplica<Period> periods_;
+    PerReplica<Period> periods_{topics_};
 };
 
 }  // namespace brokersim

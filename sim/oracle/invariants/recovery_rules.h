@@ -2,29 +2,94 @@
 // B16.
 #pragma once
 
+#include "sim/oracle/disk/owed_log.h"
 #include "sim/oracle/invariants/checker.h"
-
-#include <cstdint>
-#include <vector>
+#include "sim/oracle/invariants/election_rules.h"
 
 namespace brokersim {
 
 class RecoveryRules : Checker {
 public:
-    explicit RecoveryRules(const Evidence& evidence);
+    using Checker::Checker;
 
-    /// A new incarnation of the node begins, and must recover what its disk holds now. damage: what
-    /// of it is unreadable; empty if the node can read all of it correctly.
-    void on_start(std::uint32_t node, const Unreadable& damage);
-    /// The replica is recovered, and its log known. damage_met: the disk gave the node wrong or
-    /// unreadable bytes, which makes a loss B16 instead of R24.
-    void on_recovered(std::uint32_t node, const broker::Replica& current, bool damage_met);
-    /// The node stopped gracefully: what its memory holds must be durable.
-    void on_clean_stop(std::uint32_t node);
-    /// The node is about to lose power, and its disk has never lied or shown damage.
-    void before_honest_power_loss(std::uint32_t node);
+    void on(const ProcessStarting& e) {
+        for (const PartitionModel& partition : model_.partitions) {
+            const FoldedLog& written = disks_.written_log(e.node, partition.id);
+            Found& found = found_.at(e.node, partition.id);
+            // The process before this one may have ended before it served, and so may have removed
+            // what was damaged, and repaired nothing.
+            if (!found.awaited || found.setbacks != disks_.setbacks(e.node)) {
+                End const whole = end_at(written, written.last_index());
+                found = {.whole = whole,
+                         .owed = whole,
+                         .state = disks_.hard_state(e.node, partition.id),
+                         .setbacks = disks_.setbacks(e.node),
+                         .damaged = found.awaited && found.damaged,
+                         .awaited = true};
+            }
+            // A power loss has taken synced entries that the base still stands for.
+            if (disks_.contradicts_base(e.node, partition.id)) {
+                found.damaged = true;
+                found.owed = End{};
+            } else if (e.damage) {
+                const ReplicaFiles& files = disks_.files(e.node, partition.id);
+                found.damaged = true;
+                found.unproven = unproven_frames(files, e.damage).size();
+                found.owed = end_at(written, owed_end(files, written.last_index(), e.damage));
+            }
+        }
+    }
+
+    /// The disk alone cannot tell: a recovery that cuts too much writes down that the log ends
+    /// there.
+    void on(const Recovered& e) {
+        RuleId const rule = e.damage_met ? RuleId{"B16"} : RuleId{"R24"};
+        Found& found = found_[e];
+        found.awaited = false;
+        HardState const now = e.raft().ballot().hard_state();
+        bool const has_new_floor = now.floor != Term{} && now.floor >= found.state.term;
+        // Nothing says that the last group was ever whole, so damage there looks torn.
+        bool const looks_torn = found.whole.index > found.owed.index &&
+                                found.whole.index <= found.owed.index + found.unproven;
+        End const due = found.damaged && (has_new_floor || looks_torn) ? found.owed : found.whole;
+        bool const has_log =
+            due.index <= e.log().last_index() && e.log()[due.index].chain == due.chain;
+        require(
+            rule, has_log && ElectionRules::continues(found.state, now), e.node,
+            "recovered {} with a log to {} in term {} (vote {}); when it started its disk had a "
+            "log to {}, undamaged to {}, term {}, vote {}",
+            e.model.name, e.log().last_index(), now.term, now.vote, found.whole.index,
+            found.owed.index, found.state.term, found.state.vote);
+        require("R24.damage", !has_new_floor || found.damaged, e.node,
+                "reports its log of {} as damaged, and its disk is intact", e.model.name);
+        check_durable(rule, e.node, e.model, "recovered");
+    }
+
+    void on(const StoppedGracefully& e) {
+        for (const PartitionModel& partition : model_.partitions) {
+            if (partition.log_of(e.node).last_index() != LogIndex{} && !partition.has_ended) {
+                check_durable("B15", e.node, partition, "stopped gracefully, leaving");
+            }
+        }
+    }
+
     /// The disk must still hold the committed entries that were durable before.
-    void after_honest_power_loss(std::uint32_t node);
+    void on(const HonestPowerLoss& e) {
+        for (const PartitionModel& partition : model_.partitions) {
+            const FoldedLog& durable = disks_.durable_log(e.node, partition.id);
+            End& synced = synced_[partition.id.value()];
+            if (!e.is_over) {
+                synced = end_at(durable, last_committed_in(durable, partition));
+            } else if (synced.index != LogIndex{}) {
+                require(
+                    "R24.synced", durable.holds(synced.index, synced.chain),
+                    {e.node, partition.id, synced.index},
+                    "had synced the committed entry {} of {}; after a power loss its log ends at "
+                    "{}, although its disk lost nothing that was synced",
+                    synced.index, partition.name, durable.last_index());
+            }
+        }
+    }
 
 private:
     struct End {
@@ -33,23 +98,44 @@ private:
     };
     /// What was on a disk when its node started.
     struct Found {
-        End whole;  // of the log
+        End whole;
+        End owed;  // what a recovery must find in spite of damage
         HardState state;
-        bool damaged = false;        // some of it may read as something else
-        End owed;                    // what of it a recovery must find all the same
         std::uint64_t setbacks = 0;  // of the disk until then
+        bool damaged = false;        // some of it may read as something else
         bool awaited = false;        // the node does not serve yet
         std::uint64_t unproven = 0;  // last frames, which nothing behind proves
     };
 
-    Found& found(std::uint32_t node, PartitionId partition) {
-        return found_[(node - 1) * topics_.partitions().size() + partition.value()];
+    static End end_at(const FoldedLog& log, LogIndex index) {
+        return {index, log.at(index) == nullptr ? 0 : log.at(index)->chain};
     }
-    [[nodiscard]] End end_at(std::uint32_t node, PartitionId partition, LogIndex index) const;
-    void compare_with_disk(Rule rule, std::uint32_t node, PartitionId partition, const char* when);
 
-    std::vector<Found> found_;  // by replica
-    std::vector<End> synced_;   // by partition, during a power loss
+    /// 0 if the node may be removing committed entries, legally.
+    [[nodiscard]] LogIndex last_committed_in(const FoldedLog& log,
+                                             const PartitionModel& partition) const {
+        LogIndex const end = std::min(partition.committed.last_index(), log.last_index());
+        LogIndex const other = first_disagreement(end, [&](LogIndex index) {
+            return log.holds(index, partition.committed[index].chain);
+        });
+        return partition.has_ended || model_.losses.lost_any(partition.id) ? LogIndex{}
+               : other == LogIndex{}                                       ? end
+                                                                           : other.previous();
+    }
+
+    void check_durable(RuleId rule, std::uint32_t node, const PartitionModel& partition,
+                       const char* when) {
+        const InfoLog& log = partition.log_of(node);
+        const FoldedLog& durable = disks_.durable_log(node, partition.id);
+        require(rule,
+                durable.last_index() == log.last_index() &&
+                    end_at(durable, log.last_index()).chain == log.last().chain,
+                node, "{} {} with a log to {}; durable on its disk is one to {}", when,
+                partition.name, log.last_index(), durable.last_index());
+    }
+
+    PerReplica<Found> found_{topics_};
+    std::vector<End> synced_{model_.partitions.size()};  // during a power loss
 };
 
 }  // namespace brokersim

@@ -1,48 +1,94 @@
-// Successors: the leadership transfers of a broker. Checks R26.successor and R26.silent.
+// Successors: the targets of leadership transfers (Raft thesis 3.10). Checks R26.
 //
-// A transfer ends when the successor has the whole log, and clients wait until then. So a leader
-// that chooses for itself takes a follower that has it already, if there is one that it hears and
-// whose disk has free space. A leader that abandons a transfer reports the reason.
+// A transfer ends when the successor has the whole log, and clients wait until then. So a stopping
+// leader takes a follower that has it already, if it hears one whose disk has free space.
 #pragma once
 
-#include "broker_core/broker/node.h"
 #include "sim/oracle/invariants/checker.h"
-
-#include <cstdint>
-#include <map>
-#include <utility>
 
 namespace brokersim {
 
 class Successors : Checker {
 public:
-    explicit Successors(const Evidence& evidence) : Checker{evidence} {}
+    using Checker::Checker;
 
-    void on(const PartitionStepped& event) {
-        const broker::Replica* const replica = event.broker.replica(event.partition);
-        if (replica == nullptr || !replica->leads()) {
+    void on(const LeaderStepped& e) {
+        Transfer const now{e.raft().term(),
+                           e.leader().transfer() ? e.leader().transfer()->deadline : Time::never()};
+        Transfer const before = std::exchange(open_[e], now);
+        if (before.term == now.term && before.deadline == now.deadline) {
             return;
         }
-        const auto& leader = std::get<broker::raft::Leader>(replica->raft().role());
-        if (leader.transfer() || !open_.empty()) {
-            follow_transfer(event.node, event.broker, *replica, leader);
+        if (before.term == now.term && before.deadline != Time::never()) {
+            auto const is_report = [&](const broker::Fact& fact) {
+                return fact.kind == broker::FactKind::transfer_failed &&
+                       fact.partition == e.model.id && fact.reason != nullptr;
+            };
+            require("R26.silent", std::ranges::any_of(e.broker.facts(), is_report), e.node,
+                    "abandons the transfer of {} and reports no reason", e.model.name);
+        }
+        // In other states an administrator may have chosen the successor.
+        if (e.leader().transfer() && e.broker.state() == broker::NodeState::handover) {
+            check_choice(e);
         }
     }
-    void on(const ProcessEnded& event);
+
+    void on(const SteppingDown& e) {
+        led_[e] = {e.term, e.log().last_index(), e.log().last().chain};
+    }
+
+    /// A leader appends nothing while it waits for the transfer. But it may have stepped down after
+    /// it wrote the message, and followed another leader since.
+    void on(const MessageSent<MessageKind::timeout_now>& e) {
+        Led const led = e.message.term <= led_[e].until
+                            ? led_[e]
+                            : Led{{}, e.log().last_index(), e.log().last().chain};
+        // In a later term it ignores the order, and may have replaced entries.
+        require("R26.transfer",
+                led.last == LogIndex{} ||
+                    model_.losses.was_stored_by(e.to(), e.model.id, led.last, led.chain) ||
+                    disks_.hard_state(e.message.to.value(), e.model.id).term > e.message.term,
+                e.about(e.message.index),
+                "tells {} to campaign for {} in term {}, though that node lacks its last entry {}",
+                e.message.to, e.model.name, e.message.term, led.last);
+    }
+
+    void on(const ProcessEnded& e) {
+        open_.reset(e.node);
+        led_.reset(e.node);  // it may not have stored the term in which it stepped down
+    }
 
 private:
     struct Transfer {
         Term term;
-        Time deadline;
+        Time deadline;  // never: there is none
+    };
+    /// The last entry that a leader had when it stepped down.
+    struct Led {
+        Term until;
+        LogIndex last;
+        std::uint64_t chain = 0;
     };
 
-    void follow_transfer(std::uint32_t node, const broker::Node& state,
-                         const broker::Replica& replica, const broker::raft::Leader& leader);
-    void check_reported(std::uint32_t node, const broker::Node& state, PartitionId partition);
-    void check(std::uint32_t node, const broker::Replica& replica,
-               const broker::raft::Leader& leader);
+    void check_choice(const AtReplica& e) {
+        LogIndex const last = e.raft().log().last_index();
+        auto const is_ready = [&](const broker::raft::Peer& peer) {
+            return peer.progress.match() == last && peer.contact.may_lead &&
+                   peer.contact.heard_lately() &&
+                   broker::raft::is_among(e.raft().configuration().voters, peer.member);
+        };
+        if (const broker::raft::Peer* const chosen = peer_of(e, e.leader().transfer()->to)) {
+            require(
+                "R26.successor",
+                is_ready(*chosen) || std::ranges::none_of(e.leader().peers(), is_ready), e.node,
+                "stops and offers {} to {}, which has its log to {} of {}, though another voter "
+                "has all of it",
+                e.model.name, chosen->member.id, chosen->progress.match(), last);
+        }
+    }
 
-    std::map<std::pair<std::uint32_t, PartitionId>, Transfer> open_;
+    PerReplica<Transfer> open_{topics_};
+    PerReplica<Led> led_{topics_};
 };
 
 }  // namespace brokersim

@@ -8,24 +8,22 @@
 #pragma once
 
 #include "sim/oracle/invariants/checker.h"
-#include "sim/oracle/invariants/per_replica.h"
 
-#include <cstdint>
+#include <ranges>
 
 namespace brokersim {
 
 class SyncProofs : Checker {
 public:
-    SyncProofs(const Evidence& evidence, const broker::Tuning& tuning)
-        : Checker{evidence}, tuning_{tuning.wal}, samples_{topics_} {}
+    using Checker::Checker;
 
-    void on(const LogChanged& event) {
-        const auto& [node, replica, fact] = event;
-        constexpr std::uint64_t sampled_every = 16;
-        if (fact.kind != broker::FactKind::appended) {
-            samples_.at(node, fact.partition) = {};
-        } else if (fact.last.value() % sampled_every == 0) {
-            take_sample(node, replica, fact.last);
+    void on(const LogChanged& e) {
+        Sample& sample = samples_[e];
+        LogIndex const synced = e.replica.wal().progress().flushed();
+        if (e.fact.kind != broker::FactKind::appended) {
+            sample = {};
+        } else if (e.fact.last.value() % 16 == 0 && synced >= sample.appended) {
+            check(e, std::exchange(sample, {e.fact.last, synced}));
         }
     }
 
@@ -35,12 +33,49 @@ private:
         LogIndex synced;    // at that time
     };
 
-    /// Checks the sample before, once that is synced.
-    void take_sample(std::uint32_t node, const broker::Replica& replica, LogIndex appended);
-    void check(std::uint32_t node, PartitionId partition, const Sample& sample);
+    /// nullptr: it is in another segment, which the header of the next one proves.
+    static const Frame* frame_of(const Segment& segment, LogIndex index) {
+        for (const Frame& frame : segment.frames() | std::views::reverse) {
+            if (frame.truncate || frame.index <= index) {
+                return !frame.truncate && frame.index == index ? &frame : nullptr;
+            }
+        }
+        return nullptr;
+    }
 
-    broker::WalTuning tuning_;
-    PerReplica<Sample> samples_;
+    void check(const AtPartition& e, const Sample& sample) {
+        const ReplicaFiles& files = disks_.files(e.node, e.model.id);
+        auto const newest = std::find_if(files.segments.rbegin(), files.segments.rend(),
+                                         [](const Segment& each) { return each.usable(true); });
+        const Frame* const appended =
+            newest == files.segments.rend() ? nullptr : frame_of(*newest, sample.appended);
+        if (appended == nullptr) {
+            return;
+        }
+        auto const demand = [&](const char* witness, broker::WalPosition claim,
+                                const Frame* frame) {
+            if (frame != nullptr) {
+                require(
+                    "R24.unproven", claim >= newest->header.base + frame->end, e.node,
+                    "has synced entry {} of {}, and {} does not record that: damage to the entry "
+                    "would pass for a torn tail",
+                    frame->index, e.model.name, witness);
+            }
+        };
+        demand("a later frame", appended->frontier, frame_of(*newest, sample.synced));
+        if (tuning_.wal.frontier_slot) {
+            demand("its hard state", files.synced.end, appended);
+        }
+        if (tuning_.wal.track_newest_segment) {
+            std::uint64_t const size =
+                tuning_.wal.preallocate ? files.newest.size_bytes : appended->end;
+            bool const is_named = files.newest.id == newest->header.segment;
+            demand("the newest segment in its hard state",
+                   newest->header.base + (is_named ? size : 0), appended);
+        }
+    }
+
+    PerReplica<Sample> samples_{topics_};
 };
 
 }  // namespace brokersim

@@ -1,31 +1,30 @@
 // What happens when a rule is broken. None of this runs while all rules hold.
 #include "sim/oracle/invariants/violation.h"
 
+#include "sim/oracle/report.h"
+
 namespace brokersim {
 namespace {
 
 /// A broken rule often stays broken at every further step, and the later violations tell nothing
 /// new about the bug.
-constexpr std::uint64_t examined_max = 64;
+constexpr std::uint64_t examined_max = 8;
 
 }  // namespace
 
 Violation* Violations::note(std::string_view id, const std::string& place, std::uint32_t node) {
-    Breach const breach{id, node, std::exchange(partition_, broker::PartitionId{}),
-                        std::exchange(index_, broker::LogIndex{})};
-    Mechanisms const told = std::exchange(told_, Mechanisms{});
+    broker::PartitionId const partition = std::exchange(partition_, {});
+    broker::LogIndex const index = std::exchange(index_, {});
     std::size_t const dot = std::min(id.find('.'), id.size());
     std::string_view const rule = id.substr(0, dot);
     auto const known = std::find_if(list_.begin(), list_.end(), [&](const Violation& violation) {
         return violation.id == rule && violation.place == place;
     });
     if (known == list_.end() || known->times < examined_max) {
-        // The condition of a failed CHECK says more than the state around it.
-        Mechanisms const found = id == "CHECK" && !told.empty() ? told : examine(breach);
         // One bug often fails several CHECKs of a file.
         std::string const file = place.substr(0, place.find('.'));
         add_symptom(symptoms_, file.empty() ? std::string{id} : std::string{id} + "." + file,
-                    found.empty() ? told : found, event_);
+                    examine(), event_);
     }
     if (known != list_.end()) {
         ++known->times;
@@ -40,9 +39,17 @@ Violation* Violations::note(std::string_view id, const std::string& place, std::
     added.place = place;
     added.detail = id.substr(std::min(dot + 1, id.size()));
     added.during = during_;
-    added.partition = breach.partition.value();
-    added.index = breach.index.value();
+    added.partition = partition.value();
+    added.index = index.value();
     return &added;
+}
+
+void report_formatted(Violations& violations, std::string_view id, Culprit culprit,
+                      fmt::string_view predicate, fmt::format_args arguments) {
+    violations.about(culprit.partition, culprit.index).add(id, culprit.node, [&] {
+        return (culprit.node == 0 ? "" : fmt::format("n{} ", culprit.node)) +
+               fmt::vformat(predicate, arguments);
+    });
 }
 
 }  // namespace brokersim

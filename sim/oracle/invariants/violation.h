@@ -14,7 +14,7 @@
 
 #include <algorithm>
 #include <cstdint>
-#include <initializer_list>
+#include <functional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -39,30 +39,6 @@ struct Violation {
     reports::Exhibit exhibit = {};
 };
 
-/// One breach of a rule, while it happens.
-struct Breach {
-    std::string_view id;     // with its detail: "R9.vote"
-    std::uint32_t node = 0;  // from 1; 0: of no node
-    broker::PartitionId partition;
-    broker::LogIndex index;  // 0: it is about no entry, and names no partition
-
-    /// ids: a rule without a detail stands for that alone.
-    [[nodiscard]] bool is_any_of(std::initializer_list<std::string_view> ids) const {
-        return std::find(ids.begin(), ids.end(), id) != ids.end();
-    }
-};
-
-/// Finds what can explain a breach.
-class Examiner {
-public:
-    Examiner() = default;
-    Examiner(const Examiner&) = delete;
-    Examiner& operator=(const Examiner&) = delete;
-    virtual ~Examiner() = default;
-
-    [[nodiscard]] virtual Mechanisms examine(const Breach& breach) const = 0;
-};
-
 /// Collects violations in the order in which they fired.
 class Violations {
 public:
@@ -81,16 +57,10 @@ public:
         index_ = index;
         return *this;
     }
-    /// One of these explains the violation that is added next, unless the examiner finds one.
-    Violations& by(const Mechanisms& mechanisms) {
-        told_ = mechanisms;
-        return *this;
-    }
-    /// examiner: must outlive all further violations.
-    void examine_with(const Examiner& examiner) { examiner_ = &examiner; }
-    [[nodiscard]] Mechanisms examine(const Breach& breach) const {
-        return examiner_ == nullptr ? Mechanisms{} : examiner_->examine(breach);
-    }
+    /// examiner: finds the differences between the brokers and the model.
+    void examine_with(std::function<Mechanisms()> examiner) { examiner_ = std::move(examiner); }
+    [[nodiscard]] Mechanisms examine() const { return examiner_ ? examiner_() : Mechanisms{}; }
+
     /// The current event.
     [[nodiscard]] std::uint64_t event() const { return event_; }
     void incarnation(std::uint32_t node, std::uint32_t incarnation) {
@@ -134,14 +104,13 @@ private:
     RuleCounts checks_;
     std::vector<Violation> list_;
     std::vector<Symptom> symptoms_;
-    const Examiner* examiner_ = nullptr;
+    std::function<Mechanisms()> examiner_;
     std::vector<std::uint32_t> incarnations_;
     std::uint64_t event_ = 0;
     broker::Time time_;
     const char* during_ = "";
     broker::PartitionId partition_;
     broker::LogIndex index_;
-    Mechanisms told_;
 };
 
 }  // namespace brokersim

@@ -11,19 +11,18 @@ namespace brokersim {
 
 struct Symptom {
     std::string rule;         // that showed it first, with its detail or file: "R9.vote"
-    Mechanisms mechanisms;    // that explain each of its violations; empty: none is known
-    Mechanisms at_first;      // that explained the first one
+    Mechanisms mechanisms;    // the first difference alone; empty: there was none
+    Mechanisms at_first;      // all differences at its first violation
     std::uint64_t event = 0;  // of the first one; 0: the end of the run
 
-    /// That of its most specific mechanism, or else the rule.
+    /// That of its mechanism, or else the rule.
     [[nodiscard]] std::string_view name() const {
         return mechanisms.empty() ? std::string_view{rule} : name_of(mechanisms.first());
     }
 };
 
-/// Adds a violation. If one mechanism can explain both it and an earlier symptom, it belongs to
-/// that symptom, and only such mechanisms remain there. Its mechanisms also explain a symptom of
-/// the same event that has none: one step can break several rules.
+/// Adds a violation with the differences at that moment, unless the run has such a symptom already.
+/// They also explain a symptom of the same event that has none: one step can break several rules.
 void add_symptom(std::vector<Symptom>& symptoms, std::string_view rule,
                  const Mechanisms& mechanisms, std::uint64_t event = 0);
 

@@ -7,7 +7,7 @@
 #include "broker_core/protocol/list_offsets.h"
 #include "broker_core/protocol/metadata.h"
 #include "sim/clients/request_parts.h"
-#include "sim/oracle/invariants/fetch_limits.h"
+#include "sim/oracle/batch_bytes.h"
 
 #include <fmt/format.h>
 
@@ -48,10 +48,8 @@ std::string brokers_words(const std::vector<broker::BrokerId>& brokers) {
 }
 
 std::string committed_words(const InfoLog& committed, const RequestTag& tag) {
-    const EntryInfo* const last = committed.at(committed.last_index());
-    std::int64_t const end = committed.end_offset();
     std::string const text = fmt::format("the committed log begins at offset {} and ends before {}",
-                                         last == nullptr ? end : last->log_start, end);
+                                         committed.last().log_start, committed.last().end_offset);
     std::int64_t const promised = std::max(tag.watermark_floor, tag.acked_floor);
     return promised <= 0
                ? text
@@ -62,11 +60,10 @@ std::string batches_words(ByteSpan records) {
     constexpr std::size_t listed_max = 3;
     std::vector<std::string> batches;
     std::size_t const bytes = records.size();
-    while (std::uint64_t const size = first_batch_bytes(records)) {
-        broker::partition::RecordBatchView const batch{records};
+    while (std::optional<broker::ByteSpan> const next = take_batch(records)) {
+        broker::partition::RecordBatchView const batch{*next};
         batches.push_back(
             offsets_words(batch.base_offset().value(), batch.last_offset().value() + 1));
-        records = records.subspan(size);
     }
     std::size_t const count = batches.size();
     if (count > listed_max + 1) {
@@ -81,7 +78,7 @@ std::string batches_words(ByteSpan records) {
 
 Exchange fetch_exchange(const Evidence& evidence, const RequestTag& tag,
                         const protocol::FetchPartitionResponse* part) {
-    const InfoLog& committed = evidence.logs.committed(PartitionId{tag.partition});
+    const InfoLog& committed = evidence.model[PartitionId{tag.partition}].committed;
     Exchange exchange;
     exchange.request = fmt::format(
         "fetch from offset {}: at least {} and at most {} bytes, within {} ms", tag.fetch_offset,
@@ -98,7 +95,7 @@ Exchange fetch_exchange(const Evidence& evidence, const RequestTag& tag,
     if (const EntryInfo* const batch = committed.at(index)) {
         exchange.truth += fmt::format(
             "; the batch to serve first has {} and {}",
-            offsets_words(committed.end_offset(index.previous()), batch->end_offset),
+            offsets_words(committed[index.previous()].end_offset, batch->end_offset),
             batch->batch_bytes == 0 ? "is a control batch, which counts against no limit"
                                     : fmt::format("{} bytes", batch->batch_bytes));
     }
@@ -121,7 +118,7 @@ Exchange lookup_exchange(const Evidence& evidence, const RequestTag& tag,
             : fmt::format("offset {}{}, leader epoch {}", part->offset.value(),
                           by_time ? fmt::format(" with time {}", part->timestamp_ms) : "",
                           part->leader_epoch);
-    exchange.truth = committed_words(evidence.logs.committed(PartitionId{tag.partition}), tag);
+    exchange.truth = committed_words(evidence.model[PartitionId{tag.partition}].committed, tag);
     return exchange;
 }
 
@@ -138,7 +135,7 @@ Exchange metadata_exchange(const Evidence& evidence, const WrongAnswer& wrong,
     std::vector<std::string> ends;
     for (broker::BrokerId const voter : known.voters) {
         ends.push_back(fmt::format(
-            "{} on n{}", evidence.logs.memory(voter.value(), partition).last_index().value(),
+            "{} on n{}", evidence.model[partition].log_of(voter.value()).last_index().value(),
             voter.value()));
     }
     return {std::string{evidence.topics.label(partition)}, "metadata", placement_text(told),
@@ -146,7 +143,7 @@ Exchange metadata_exchange(const Evidence& evidence, const WrongAnswer& wrong,
                         known.leader == broker::BrokerId{}
                             ? "no leader"
                             : fmt::format("that n{} leads", known.leader.value()),
-                        evidence.logs.committed(partition).last_index().value(),
+                        evidence.model[partition].committed.last_index().value(),
                         fmt::join(ends, ", "))};
 }
 

@@ -1,4 +1,5 @@
 // Tests of what a broker may answer to a producer, and when: B1, B5, B9, B13, B14, R16.
+#include "sim/oracle/invariants/attempt_fates.h"
 #include "tests/sim/clients/answering.h"
 
 namespace brokersim {
@@ -20,7 +21,7 @@ TEST_CASE("R16: acks=1 is a violation before its write completed, not after", "[
     written.complete_one(1);
     written.acknowledge(1, 2, written.crc_b);
     CHECK(written.fired_all().empty());
-    CHECK(written.send.acks_checked() == 1);
+    CHECK(written.violations.checks().of(Rule::b5) == 1);
 }
 
 TEST_CASE("B1 and R16: acks=all is a violation before the entry committed, not after", "[sim]") {
@@ -60,8 +61,9 @@ TEST_CASE("R16: acks=all for a committed entry that no majority of disks has", "
     topic.name = "orders";
     topic.partitions.push_back({.index = 0, .base_offset = broker::Offset{1}});
 
-    cluster.send.on_response(1, RequestTag{RequestKind::produce, 1, 7, 0, -1, crc},
-                             payload_of(response, 7), cluster.node(1));
+    cluster.stream.on_response(1, cluster.node(1),
+                               RequestTag{RequestKind::produce, 1, 7, 0, -1, crc},
+                               payload_of(response, 7));
 
     CHECK(cluster.fired("R16"));
     CHECK_FALSE(cluster.fired("B1"));
@@ -107,23 +109,24 @@ TEST_CASE("B14: the response agrees with the outcome, and the outcome with the l
                  Row{true, Fate::unknown, -1, KafkaError::none, false},
                  Row{true, Fate::appended, -1, KafkaError::none, false});
     INFO(protocol::name_of(row.error) << " acks " << row.acks);
-    Violations violations;
-    AttemptFates fates{violations};
+    WatchedCluster cluster{0, 1, 1};
+    const Violations& violations = cluster.violations;
+    AttemptFates fates{cluster.evidence()};
     broker::Fact fact{broker::FactKind::accepted};
     fact.number = 7;
     if (row.is_accepted) {
-        fates.on_fact(1, fact);
+        fates.on(AttemptReported{1, fact});
     }
     if (row.fate) {
         fact.kind = broker::FactKind::fate;
         fact.fate = *row.fate;
-        fates.on_fact(1, fact);
+        fates.on(AttemptReported{1, fact});
     }
     RequestTag tag{RequestKind::produce};
     tag.acks = row.acks;
     tag.attempt = 7;
 
-    fates.on_answer(1, tag, row.error);
+    fates.on(PartAnswered{cluster.at(1), cluster.node(1), tag, tag, row.error, 1});
 
     CHECK(violations.empty() == row.is_legal);
 }
@@ -132,10 +135,10 @@ TEST_CASE("B13: a response with the id of another request", "[sim]") {
     Answering bench;
     protocol::ProduceResponse const response;
     RequestTag const tag{RequestKind::metadata, 5};
-    bench.send.on_response(1, tag, payload_of(response, 7, 5), bench.node(1));
+    bench.stream.on_response(1, bench.node(1), tag, payload_of(response, 7, 5));
     CHECK_FALSE(bench.fired("B13"));
 
-    bench.send.on_response(1, tag, payload_of(response, 7, 6), bench.node(1));
+    bench.stream.on_response(1, bench.node(1), tag, payload_of(response, 7, 6));
 
     CHECK(bench.fired("B13"));
 }
@@ -147,7 +150,7 @@ TEST_CASE("B13: bytes that are not a response to the request", "[sim]") {
         Bytes frame;
         broker::append_be(frame, std::int32_t{1});
 
-        bench.send.on_response(1, RequestTag{kind, 1, 7}, frame, bench.node(1));
+        bench.stream.on_response(1, bench.node(1), RequestTag{kind, 1, 7}, frame);
 
         CHECK(bench.fired_all() == "B13");
     }
@@ -155,22 +158,24 @@ TEST_CASE("B13: bytes that are not a response to the request", "[sim]") {
 
 TEST_CASE("B14: a rejected attempt is appended after its response", "[sim]") {
     for (bool const refused : {false, true}) {
-        Violations violations;
-        AttemptFates fates{violations};
+        WatchedCluster cluster{0, 1, 1};
+        const Violations& violations = cluster.violations;
+        AttemptFates fates{cluster.evidence()};
         broker::Fact fact{broker::FactKind::fate};
         fact.number = 7;
         fact.fate = refused ? broker::Fate::not_appended : broker::Fate::unknown;
-        fates.on_fact(1, fact);
+        fates.on(AttemptReported{1, fact});
         RequestTag tag{RequestKind::produce};
         tag.acks = -1;
         tag.attempt = 7;
-        fates.on_answer(1, tag,
-                        refused ? protocol::KafkaError::not_enough_replicas
-                                : protocol::KafkaError::request_timed_out);
+        fates.on(PartAnswered{cluster.at(1), cluster.node(1), tag, tag,
+                              refused ? protocol::KafkaError::not_enough_replicas
+                                      : protocol::KafkaError::request_timed_out,
+                              1});
         CHECK(violations.empty());
 
         fact.kind = broker::FactKind::accepted;
-        fates.on_fact(1, fact);
+        fates.on(AttemptReported{1, fact});
 
         CHECK(violations.empty() == !refused);
     }

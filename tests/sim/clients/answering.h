@@ -31,7 +31,7 @@ struct Answering : WatchedCluster {
         broker::Fact fact{broker::FactKind::fate};
         fact.number = 1;
         fact.fate = fate;
-        send.on_facts(1, {fact});
+        stream.publish(AttemptReported{1, fact});
     }
     void acknowledge(std::int16_t acks, std::int64_t offset, std::uint32_t crc,
                      protocol::KafkaError error = protocol::KafkaError::none) {
@@ -42,7 +42,7 @@ struct Answering : WatchedCluster {
             {.index = 0, .error = error, .base_offset = broker::Offset{offset}});
         RequestTag tag{RequestKind::produce, 1, 7, 0, acks, crc, 1};
         tell_fate(acks == 1 ? broker::Fate::appended : broker::Fate::committed);
-        send.on_response(1, tag, payload_of(response, 7), node(1));
+        stream.on_response(1, node(1), tag, payload_of(response, 7));
     }
     void show_watermark(std::int64_t watermark, RequestTag tag = {}, ByteSpan records = {}) {
         protocol::FetchResponse response;
@@ -60,7 +60,7 @@ struct Answering : WatchedCluster {
         if (!records.empty() && tag.fetch_offset == 0) {
             tag.fetch_offset = broker::partition::RecordBatchView{records}.base_offset().value();
         }
-        send.on_response(1, tag, payload_of(response, 11), node(1));
+        stream.on_response(1, node(1), tag, payload_of(response, 11));
     }
     Bytes batch_at(std::uint64_t index) {
         return replica(1).raft().log().at(LogIndex{index}).payload;

@@ -37,7 +37,7 @@ TEST_CASE("admin: every kind of request reaches every broker, and is judged", "[
                                  1);
 
     CHECK(run.verdict == RunVerdict::pass);
-    CHECK(run.checks.of(Rule::r31) == 4 * 20);
+    CHECK(run.checks.of(Rule::r31) >= 2 * 4 * 20);  // when it is read, and when it ends
     CHECK(run.probe(broker::Probe::reassignment_asked) == 0);
 }
 

@@ -1,7 +1,8 @@
 // R30 and R31 fire on made-up notices and answers that break them, and not on the nearest legal
 // ones.
 #include "broker_core/protocol/topic_admin.h"
-#include "sim/oracle/invariants/admin_checks.h"
+#include "sim/oracle/invariants/admin_answers.h"
+#include "sim/oracle/invariants/newest_move.h"
 #include "tests/sim/oracle/watched_cluster.h"
 
 #include <catch2/catch.hpp>
@@ -25,32 +26,41 @@ std::string broken_by(const Violations& violations) {
                : violations.list().front().id + "." + violations.list().front().detail;
 }
 
+Evidence with_calls(test::WatchedCluster& cluster, const std::deque<AdminCall>& calls) {
+    Evidence evidence = cluster.evidence();
+    evidence.calls = &calls;
+    return evidence;
+}
+
 /// Feeds R30 the steps of brokers whose wall clocks show 100.
 struct Moves {
     test::WatchedCluster cluster{3, 0, 3};
-    NewestMove rule{cluster.evidence(), broker::Tuning{}};
+    std::deque<AdminCall> calls;
+    NewestMove rule{with_calls(cluster, calls)};
     Time now;
 
     static Bytes datagram_of(const Reassignment& notice) {
         return broker::encode_reassignments(broker::ClusterId{1}, {&notice, 1});
     }
     void begin(std::uint32_t node, const broker::Event& event = broker::DeadlineReached{}) {
-        rule.on_step(node, cluster.node(node), event, {now, Time{100}}, true);
+        AtBroker const at{node, cluster.node(node), now};
+        rule.on(StepBegan{at, {}});
+        rule.on(StepHandled{at, event, Time{100}, broker::NodeState::running});
     }
     void hear(std::uint32_t node, const Reassignment& notice) {
         Bytes const datagram = datagram_of(notice);
         begin(node, broker::DatagramReceived{BrokerId{3}, datagram});
-        rule.on_step_over(node, cluster.node(node));
+        rule.on(StepEnded{{node, cluster.node(node), now}, broker::DeadlineReached{}});
     }
     void announce(std::uint32_t node, const Reassignment& notice) {
         begin(node);
-        rule.on_datagram(node, datagram_of(notice));
+        rule.on(MoveAnnounced{node, notice});
     }
     void accept(std::uint32_t node, const Reassignment& notice) {
         begin(node);
-        rule.on_accepted({orders, notice.to});
-        rule.on_datagram(node, datagram_of(notice));
-        rule.on_step_over(node, cluster.node(node));
+        rule.accept({orders, notice.to});
+        rule.on(MoveAnnounced{node, notice});
+        rule.on(StepEnded{{node, cluster.node(node), now}, broker::DeadlineReached{}});
     }
     [[nodiscard]] std::string broken() const { return broken_by(cluster.violations); }
 };
@@ -61,19 +71,19 @@ struct Answers {
     std::deque<AdminCall> calls{
         AdminCall{.api = protocol::ApiKey::delete_topics,
                   .parts = {{{"gone", 0, KafkaError::unknown_topic_or_partition}}}}};
-    AdminAnswers rule{cluster.evidence(), calls};
+    AdminAnswers rule{with_calls(cluster, calls)};
+    AtBroker at{1, cluster.node(1), {}};
     RequestTag tag{.kind = RequestKind::admin};
     Connection connection;
 
     Answers() {
         connection.expected.push_back(tag);
-        rule.on_arrival(1, tag, cluster.node(1), Time{});
+        rule.on(RequestArrived{at, 0, tag});
     }
     void answer(const protocol::DeleteTopicsResponse& response) {
         Bytes frame;
         protocol::append_response(frame, 0, response, 0);
-        rule.on_response(1, tag, ByteSpan{frame}.subspan(protocol::frame_length_size_bytes),
-                         cluster.node(1));
+        rule.on(Answered{at, tag, ByteSpan{frame}.subspan(protocol::frame_length_size_bytes), {}});
     }
     [[nodiscard]] std::string broken() const { return broken_by(cluster.violations); }
 };
@@ -98,7 +108,7 @@ TEST_CASE_METHOD(Moves, "R30: a request outranks those that its broker knows", "
         CHECK(broken().empty());
     }
     SECTION("so does one that has restarted") {
-        rule.on_down(2);
+        rule.on(ProcessEnded{2});
         accept(2, {orders, 100, all, last_two});
         CHECK(broken().empty());
     }
@@ -121,8 +131,8 @@ TEST_CASE_METHOD(Moves, "R30: brokers announce exactly the requests that they ac
     }
     SECTION("none is kept secret") {
         begin(2);
-        rule.on_accepted({orders, last_two});
-        rule.on_step_over(2, cluster.node(2));
+        rule.accept({orders, last_two});
+        rule.on(StepEnded{{2, cluster.node(2), now}, broker::DeadlineReached{}});
         CHECK(broken() == "R30.unsent");
     }
 }
@@ -154,23 +164,23 @@ TEST_CASE_METHOD(Answers, "R31: an answer has exactly the expected parts", "[ora
 
 TEST_CASE_METHOD(Answers, "R31: only an unreadable request ends its connection", "[oracle]") {
     SECTION("a readable one keeps it") {
-        rule.on_close(1, connection, cluster.node(1));
+        rule.on(ConnectionClosing{at, 0, connection});
         CHECK(broken() == "R31.closed");
     }
     SECTION("an unreadable one") {
         calls.front().reaction = AdminCall::Reaction::close;
         SECTION("ends it") {
-            rule.on_close(1, connection, cluster.node(1));
+            rule.on(ConnectionClosing{at, 0, connection});
             connection.closed_by_broker = true;
-            rule.on_read(connection, &cluster.node(1));
+            rule.on(AdminRequestRead{connection, &cluster.node(1)});
             CHECK(broken().empty());
         }
         SECTION("is not ignored") {
-            rule.on_read(connection, &cluster.node(1));
+            rule.on(AdminRequestRead{connection, &cluster.node(1)});
             CHECK(broken() == "R31.served");
         }
         SECTION("ends no other") {
-            rule.on_close(1, Connection{}, cluster.node(1));
+            rule.on(ConnectionClosing{at, 0, Connection{}});
             CHECK(broken() == "R31.harm");
         }
     }

@@ -1,4 +1,5 @@
 // Tests of the state that the log produces: members, snapshots, the start of the records, copies.
+#include "sim/oracle/invariants/snapshot_rules.h"
 #include "tests/sim/oracle/watched_cluster.h"
 
 namespace brokersim {
@@ -28,12 +29,12 @@ TEST_CASE("R21: a membership change that skips the joint configuration", "[sim]"
         CHECK_FALSE(cluster.fired("R21"));
         if (skipped) {
             // As if the entries before had held no configuration.
-            InfoLog& memory = cluster.logs.memory(1, PartitionId{0});
+            InfoLog& memory = cluster.partition().replicas[0].log;
             std::vector<EntryInfo> entries;
             for (LogIndex at{1}; at <= memory.last_index(); ++at) {
                 entries.push_back(*memory.at(at));
             }
-            memory.clear();
+            memory.truncate(LogIndex{1});
             for (EntryInfo const& entry : entries) {
                 memory.push(entry);
             }
@@ -55,7 +56,7 @@ TEST_CASE("R21: a broker uses a configuration that is no longer in its log", "[s
             change.voters.push_back(broker::Member{broker::BrokerId{id}, broker::DiskUuid{id}});
         }
         cluster.step(1, asked(change));
-        InfoLog& memory = cluster.logs.memory(1, PartitionId{0});
+        InfoLog& memory = cluster.partition().replicas[0].log;
         if (kept) {
             memory.truncate(
                 memory.last_index());  // as if it had been cut, and raft had not seen it
@@ -118,15 +119,17 @@ TEST_CASE("R22: a snapshot beyond the commit index", "[sim]") {
             cluster.settle();
         }
         cluster.step(1, asked(broker::DeleteRecords{broker::Offset{-1}}));
-        if (uncommitted) {
-            cluster.logs.committed(PartitionId{0}).clear();
-        }
-
         cluster.settle();
         cluster.produce(1, "b");
         cluster.settle();
+        LogIndex const snapshot = cluster.replica(1).raft().log().start();
+        REQUIRE(snapshot > LogIndex{1'000});
+        if (uncommitted) {
+            cluster.partition().committed.truncate(snapshot);
+        }
 
-        CHECK(cluster.replica(1).raft().log().start() > LogIndex{1'000});
+        SnapshotRules{cluster.evidence()}.on(SnapshotAdopting{cluster.at(1)});
+
         CHECK(cluster.fired("R22") == uncommitted);
     }
 }
@@ -175,7 +178,7 @@ TEST_CASE("R17: after a crash too few disks have a committed entry", "[sim]") {
         cluster.elect(1);
         cluster.produce(1, "a");
         cluster.settle();
-        InfoLog& committed = cluster.logs.committed(PartitionId{0});
+        InfoLog& committed = cluster.partition().committed;
         if (lost) {
             // As if another entry had been committed than the disks hold.
             EntryInfo last = *committed.at(committed.last_index());
@@ -184,7 +187,7 @@ TEST_CASE("R17: after a crash too few disks have a committed entry", "[sim]") {
             committed.push(last);
         }
 
-        cluster.raft.on_down(2);
+        cluster.stream.on_down(2);
 
         CHECK(cluster.fired("R17") == lost);
     }
@@ -200,7 +203,7 @@ TEST_CASE("R17: an entry lost to a power loss still counts; it was stored when a
     for (std::uint32_t const host : {2U, 3U}) {
         cluster.truth.power_lost(host);
         cluster.truth.survivors_told(host);
-        cluster.raft.on_down(host);
+        cluster.stream.on_down(host);
     }
 
     CHECK_FALSE(cluster.fired("R17"));
@@ -220,7 +223,7 @@ TEST_CASE("R17: entries that an older image lacks count as stored once", "[sim]"
 
     for (std::uint32_t const host : {2U, 3U}) {
         cluster.disk(host).files().replace(old[host - 2]);
-        cluster.raft.on_down(host);
+        cluster.stream.on_down(host);
     }
 
     CHECK(cluster.truth.durable_log(2, PartitionId{0}).last_index() == LogIndex{2});

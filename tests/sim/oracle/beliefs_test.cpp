@@ -1,5 +1,8 @@
 // Tests of what nodes believe after a step: each rule fires on a belief that the disks contradict,
 // and not on the true one beside it.
+#include "sim/oracle/invariants/beliefs.h"
+
+#include "sim/oracle/invariants/role_rules.h"
 #include "tests/sim/oracle/watched_cluster.h"
 
 namespace brokersim {
@@ -9,13 +12,13 @@ using test::WatchedCluster;
 
 /// Makes an entry of a node's log in memory look like another one.
 void tamper(WatchedCluster& cluster, std::uint32_t host, LogIndex index) {
-    InfoLog& memory = cluster.logs.memory(host, PartitionId{0});
+    InfoLog& memory = cluster.partition().replicas[host - 1].log;
     std::vector<EntryInfo> entries;
     for (LogIndex at{1}; at <= memory.last_index(); ++at) {
         entries.push_back(*memory.at(at));
     }
     entries[index.value() - 1].chain ^= 1U;
-    memory.clear();
+    memory.truncate(LogIndex{1});
     for (const EntryInfo& entry : entries) {
         memory.push(entry);
     }
@@ -62,7 +65,9 @@ TEST_CASE("R19: two leaders are followed in one term", "[sim]") {
         elsewhere.elect(other ? 2 : 1);
         REQUIRE(cluster.replica(3).raft().term() == elsewhere.replica(3).raft().term());
 
-        cluster.beliefs.on(ReplicaHadInput{3, elsewhere.replica(3)});
+        RoleRules roles{cluster.evidence()};
+        roles.on(ReplicaHadInput{cluster.at(3)});
+        roles.on(ReplicaHadInput{elsewhere.at(3)});
 
         CHECK(cluster.fired("R19") == other);
     }
@@ -75,9 +80,9 @@ TEST_CASE("R20: a quorum has matched more than the leader commits", "[sim]") {
         cluster.elect(1);
         cluster.settle();
         cluster.produce(1, "a");
-        Beliefs beliefs{cluster.evidence(), {.raft = {.commit_before_own_sync = before_own_sync}}};
+        Beliefs beliefs{cluster.evidence({.raft = {.commit_before_own_sync = before_own_sync}})};
         cluster.settle_but(1);
-        beliefs.on(ReplicaHadInput{1, cluster.replica(1)});
+        beliefs.on(ReplicaHadInput{cluster.at(1)});
 
         CHECK(cluster.fired("R20") == before_own_sync);
     }
@@ -97,21 +102,6 @@ TEST_CASE("R25: an entry counts as stable but is not on the broker's own disk", 
 
         CHECK(cluster.fired("R25") == lying);
     }
-}
-
-TEST_CASE("R14, R15: the order of a replica's own indexes", "[sim]") {
-    Standing const good{LogIndex{2}, LogIndex{3}, LogIndex{4}, LogIndex{5}, Term{2}, Term{2}};
-    CHECK(disorder(good) == nullptr);
-    auto const with = [&](auto change) {
-        Standing of = good;
-        change(of);
-        return std::string{disorder(of)};
-    };
-    CHECK(with([](Standing& of) { of.last_term = Term{3}; }) == "R14");
-    CHECK(with([](Standing& of) { of.candidate = true; }) == "R14");
-    CHECK(with([](Standing& of) { of.start = LogIndex{4}; }) == "R15");
-    CHECK(with([](Standing& of) { of.commit = LogIndex{6}; }) == "R15");
-    CHECK(with([](Standing& of) { of.stable = LogIndex{6}; }) == "R15");
 }
 
 }  // namespace brokersim

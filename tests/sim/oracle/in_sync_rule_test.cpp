@@ -2,8 +2,8 @@
 #include "sim/oracle/invariants/in_sync_rule.h"
 
 #include "broker_core/broker/notice_timing.h"
-#include "sim/oracle/invariants/metadata_answers.h"
 #include "sim/oracle/invariants/relayed_sync.h"
+#include "sim/oracle/invariants/response_rules.h"
 #include "tests/sim/clients/answering.h"
 
 namespace brokersim {
@@ -28,7 +28,8 @@ template <class Subscriber>
 void answer_metadata(Subscriber& rule, WatchedCluster& cluster, std::uint32_t node,
                      const RequestTag& request, const protocol::MetadataPartition& named,
                      Time now) {
-    rule.on(MetadataAnswered{node, cluster.node(node), request, {}, {}, named, PartitionId{}, now});
+    rule.on(MetadataAnswered{
+        {node, cluster.node(node), now}, request, {}, {}, named, &cluster.partition()});
 }
 
 void deliver_notice(RelayedSync& rule, const broker::OutOfSync& notice, Time now) {
@@ -50,13 +51,13 @@ struct LedByOne {
         reply.index = cluster.replica(1).raft().log().last_index();
         for (std::int64_t i = 0; i < times; ++i) {
             now = now + tuning.raft.election_timeout / 2;
-            rule.on(AnyReplyHandled{1, cluster.replica(1), reply, now});
+            rule.on(AnyReplyHandled{{cluster.at(1, now), reply}});
         }
     }
 
     WatchedCluster cluster{3, 0, 3};
     broker::Tuning tuning;
-    InSyncRule rule{cluster.evidence(), tuning};
+    InSyncRule rule{cluster.evidence(tuning)};
     RequestTag tag;
     Time now;
 };
@@ -107,7 +108,7 @@ TEST_CASE("B19: only the leader of a term sends notices for it", "[sim]") {
 TEST_CASE("B19: another broker omits a voter only while the newest notice names it", "[sim]") {
     WatchedCluster cluster{3, 0, 3};
     broker::Tuning const tuning;
-    RelayedSync rule{cluster.evidence(), tuning};
+    RelayedSync rule{cluster.evidence(tuning)};
     auto const period = [&](std::int64_t number) {
         return Time{} + tuning.raft.election_timeout * number;
     };
@@ -148,7 +149,7 @@ TEST_CASE("B19: another broker omits a voter only while the newest notice names 
 TEST_CASE("B19: another broker omits a voter that the notice of its leader names", "[sim]") {
     WatchedCluster cluster{3, 0, 3};
     broker::Tuning const tuning;
-    RelayedSync rule{cluster.evidence(), tuning};
+    RelayedSync rule{cluster.evidence(tuning)};
     bool const follows = GENERATE(false, true);  // n2 follows n1 in term 1
     if (follows) {
         cluster.elect(1);
@@ -170,7 +171,7 @@ TEST_CASE("B19: another broker omits a voter that the notice of its leader names
 TEST_CASE("B13: the parts of a metadata response agree", "[sim]") {
     protocol::MetadataResponse answer;
     auto const is_flawed = [&](const protocol::MetadataPartition& named) {
-        return metadata_flaw(answer, named, 2) != nullptr;
+        return !ResponseRules::flaw_of(answer, named, 2).empty();
     };
     CHECK(is_flawed(names_in_sync({1})));
     answer.brokers.add() = {.node_id = 1, .host = "n1", .port = 9092};

@@ -22,10 +22,10 @@ Time leader_clock_at(std::int64_t second) {
 
 TEST_CASE("L10: a leader that never hands over to the preferred replica is found", "[sim]") {
     WatchedCluster cluster{3, 0, 3};
-    LeaderReturns rule{cluster.evidence(), returning(Duration{1'000'000'000})};
+    LeaderReturns rule{cluster.evidence(returning(Duration{1'000'000'000}))};
     std::int64_t const back_at = GENERATE(0, 5, 8);  // seconds; 0: never
     for (std::int64_t second = 1; second <= 12; ++second) {
-        rule.look(2, PartitionId{}, second != back_at, leader_clock_at(second), 3);
+        rule.look({2, cluster.partition(), leader_clock_at(second)}, second != back_at, 3);
     }
 
     // After three transfers the bound is eight times the wait and an election timeout; a break
@@ -35,10 +35,10 @@ TEST_CASE("L10: a leader that never hands over to the preferred replica is found
 
 TEST_CASE("L10: only earlier transfers allow a longer wait", "[sim]") {
     WatchedCluster cluster{3, 0, 3};
-    LeaderReturns rule{cluster.evidence(), returning(Duration{1'000'000'000})};
+    LeaderReturns rule{cluster.evidence(returning(Duration{1'000'000'000}))};
     std::uint64_t const transfers = GENERATE(0U, 1U, 100U);
     for (std::int64_t second = 1; second <= 3; ++second) {
-        rule.look(2, PartitionId{}, true, leader_clock_at(second), transfers);
+        rule.look({2, cluster.partition(), leader_clock_at(second)}, true, transfers);
     }
 
     CHECK(cluster.fired("L10") == (transfers == 0));
@@ -46,14 +46,14 @@ TEST_CASE("L10: only earlier transfers allow a longer wait", "[sim]") {
 
 TEST_CASE("L10: leaders of other terms and brokers that went down begin anew", "[sim]") {
     WatchedCluster cluster{3, 0, 3};
-    LeaderReturns rule{cluster.evidence(), returning(Duration{1'000'000'000})};
+    LeaderReturns rule{cluster.evidence(returning(Duration{1'000'000'000}))};
     for (std::int64_t second = 1; second <= 40; ++second) {
         std::uint32_t const node = 2 + static_cast<std::uint32_t>(second / 8 % 2);
-        rule.look(node, PartitionId{}, true, leader_clock_at(second), 3);
-        rule.look(5 - node, PartitionId{}, false, leader_clock_at(second), 3);
+        rule.look({node, cluster.partition(), leader_clock_at(second)}, true, 3);
+        rule.look({5 - node, cluster.partition(), leader_clock_at(second)}, false, 3);
     }
     for (std::int64_t second = 1; second <= 40; ++second) {
-        rule.look(2, PartitionId{}, true, leader_clock_at(second), 3);
+        rule.look({2, cluster.partition(), leader_clock_at(second)}, true, 3);
         if (second % 8 == 0) {
             rule.on(ProcessEnded{2});
         }
@@ -64,17 +64,15 @@ TEST_CASE("L10: leaders of other terms and brokers that went down begin anew", "
 
 TEST_CASE("L10: the rule looks at leaders that are not the preferred replica", "[sim]") {
     WatchedCluster cluster{3, 0, 3};
-    LeaderReturns off{cluster.evidence(), returning(Duration{})};
-    LeaderReturns active{cluster.evidence(), returning(Duration{1'000'000'000})};
+    CHECK_FALSE(LeaderReturns::applies(cluster.evidence(returning(Duration{}))));
+    LeaderReturns active{cluster.evidence(returning(Duration{1'000'000'000}))};
     std::uint32_t const leader = GENERATE(1U, 2U);  // n1 is the preferred replica
     cluster.elect(leader);
     cluster.heartbeat(leader);
 
-    PartitionStepped const step{leader, cluster.node(leader), PartitionId{}, leader_clock_at(1)};
-    off.on(step);
-    CHECK(cluster.violations.checks().of(Rule::l10) == 0);
-    active.on(step);
-    CHECK(cluster.violations.checks().of(Rule::l10) == (leader == 1 ? 0U : 1U));
+    std::uint64_t const before = cluster.violations.checks().of(Rule::l10);
+    active.on(ReplicaStepped{cluster.at(leader, leader_clock_at(1))});
+    CHECK(cluster.violations.checks().of(Rule::l10) - before == (leader == 1 ? 0U : 1U));
 }
 
 }  // namespace brokersim

@@ -15,7 +15,7 @@ struct Polled : Answering {
     Scheduler scheduler{1};
     VirtualNetwork network{
         1, 1, 1, Distribution::fixed(100'000), Distribution::fixed(100'000), scheduler};
-    LongPolls polls{evidence(&network)};
+    LongPolls polls{evidence({}, &network)};
     RequestTag tag;
 
     explicit Polled(std::int64_t from) {
@@ -31,18 +31,17 @@ struct Polled : Answering {
         tag.fetch_offset = from;
         connection().expected.push_back(tag);
         ++connection().arrived;
-        polls.on(RequestArrived{1, 0, tag});
+        polls.on(RequestArrived{{1, node(1), {}}, 0, tag});
     }
     void answer_first() {
         connection().expected.pop_front();
         --connection().arrived;
     }
     void step_over(Time clock) {
-        polls.on(StepEnded{1, node(1), broker::DeadlineReached{}, clock});
+        polls.on(StepEnded{{1, node(1), clock}, broker::DeadlineReached{}});
     }
     void answer(std::uint64_t bytes, Time clock) {
-        polls.on(Answered{
-            1, node(1), tag, {.found_nothing = bytes == 0, .fetched_bytes = bytes}, clock});
+        polls.on(FetchEnded{{1, node(1), clock}, tag, {}, bytes, false});
     }
 };
 
@@ -128,7 +127,7 @@ TEST_CASE("B18: a fetch that waits for many bytes", "[sim]") {
 TEST_CASE("B18: a leader that missed the deletion of its partition serves a fetch", "[sim]") {
     Polled bench{1};  // offset 1 is committed, as far as the oracle followed the log
     Time const now = Time{} + Duration{1'000'000'000};
-    bench.logs.end(PartitionId{0});
+    bench.partition().has_ended = true;
 
     SECTION("its records are not counted") {
         bench.step_over(now);
@@ -150,13 +149,13 @@ TEST_CASE("B13: each partition of a request has its own part in the answer", "[s
         tag.missing_at = 1;  // partition 1 does not exist
         bench.tell_fate(broker::Fate::committed);
 
-        bench.send.on_response(1, tag, payload_of(two_parts(second), 7), bench.node(1));
+        bench.stream.on_response(1, bench.node(1), tag, payload_of(two_parts(second), 7));
 
         CHECK(bench.fired("B13") == (second == KafkaError::none));
     }
     Answering bench;
     RequestTag const tag{RequestKind::produce, 1, 7, 0, -1, bench.crc_a, 1};
-    bench.send.on_response(1, tag, payload_of(two_parts(KafkaError::none), 7), bench.node(1));
+    bench.stream.on_response(1, bench.node(1), tag, payload_of(two_parts(KafkaError::none), 7));
     CHECK(bench.fired_all() == "B13");
 }
 
@@ -171,7 +170,7 @@ TEST_CASE("B13: a broker says that a partition does not exist, which it leads", 
         {.index = 0, .error = protocol::KafkaError::unknown_topic_or_partition});
     bench.tell_fate(broker::Fate::not_appended);
 
-    bench.send.on_response(1, tag, payload_of(response, 7), bench.node(1));
+    bench.stream.on_response(1, bench.node(1), tag, payload_of(response, 7));
 
     CHECK(bench.fired_all() == "B13");
 }
@@ -182,7 +181,7 @@ TEST_CASE("B13: a leader may learn from others that its partition is deleted", "
         RequestTag tag{RequestKind::produce, 1, 7, 0, -1, bench.crc_a, 1};
         tag.arrival_epoch = static_cast<std::int64_t>(bench.replica(1).raft().term().value());
         if (is_deleted) {
-            bench.logs.end(PartitionId{0});
+            bench.partition().has_ended = true;
         }
         protocol::ProduceResponse response;
         protocol::ProduceTopicResponse& topic = response.topics.add();
@@ -190,7 +189,7 @@ TEST_CASE("B13: a leader may learn from others that its partition is deleted", "
         topic.partitions.push_back(
             {.index = 0, .error = protocol::KafkaError::unknown_topic_or_partition});
 
-        bench.send.on_response(1, tag, payload_of(response, 7), bench.node(1));
+        bench.stream.on_response(1, bench.node(1), tag, payload_of(response, 7));
 
         CHECK(bench.fired("B13") != is_deleted);
     }

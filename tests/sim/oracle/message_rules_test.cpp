@@ -1,9 +1,9 @@
 // Tests of the rules about messages between brokers: each fires on a message that may not be sent
 // yet, and not once it may.
-#include "sim/oracle/event_stream.h"
-#include "sim/oracle/invariants/append_bytes.h"
+#include "sim/oracle/invariants/link_counters.h"
 #include "sim/oracle/invariants/quorum_contact.h"
-#include "sim/oracle/invariants/repeated_appends.h"
+#include "sim/oracle/invariants/successors.h"
+#include "sim/oracle/invariants/vote_rules.h"
 #include "tests/sim/clients/answering.h"
 
 namespace brokersim {
@@ -25,46 +25,28 @@ Bytes datagram(Message message) {
 }
 
 void leaves(WatchedCluster& cluster, std::uint32_t node, Message message) {
-    message.from = BrokerId{1};
-    cluster.messages.on(AnyMessageSent{node, PartitionId{0}, message, Time{}});
+    message.to = std::max(message.to, BrokerId{1});
+    cluster.stream.on_datagram(node, datagram(message));
 }
 
-/// n1 sends it to n2 in term 1.
-template <MessageKind kind>
-void leader_sends(RepeatedAppends& appends, std::uint64_t index, std::uint32_t count, Time now) {
-    Message const message{.kind = kind,
-                          .from = BrokerId{1},
-                          .to = BrokerId{2},
-                          .term = Term{1},
-                          .index = LogIndex{index},
-                          .count = count};
-    appends.on(MessageSent<kind>{{1, PartitionId{0}, message, now}});
-}
-
-void follower_replies(RepeatedAppends& appends, const broker::Replica& leader, std::uint64_t index,
-                      bool reject, Time now) {
-    Message const reply{.kind = MessageKind::append_reply,
-                        .from = BrokerId{2},
-                        .to = BrokerId{1},
-                        .term = Term{1},
-                        .reject = reject,
-                        .index = LogIndex{index}};
-    appends.on(ReplyHandled<MessageKind::append_reply>{{1, leader, reply, now}});
-}
-
-/// The appends of one leader to one follower, and the replies.
-struct Follower {
-    WatchedCluster cluster{0, 1, 1};
-    RepeatedAppends appends{cluster.evidence(), broker::Tuning{}};
-    Duration const patience = broker::Tuning{}.raft.heartbeat / 2;
-    Time now{1};
-
-    void append(std::uint64_t behind, std::uint32_t count) {
-        leader_sends<MessageKind::append>(appends, behind, count, now);
+/// n1 leads, and n3 lacks its last entry. The counters see only what a test tells them.
+struct Counted : WatchedCluster {
+    Counted() : WatchedCluster{3, 0, 3} {
+        elect(1);
+        cut(3);
+        produce(1, "a");
+        settle();
     }
-    void reply(std::uint64_t index, bool reject) {
-        follower_replies(appends, cluster.replica(1), index, reject, now);
+    template <MessageKind kind>
+    void send(std::uint32_t to, std::uint64_t round, Time now = {}) {
+        broker::raft::Received const sent{.message = {.to = BrokerId{to}, .round = round}};
+        counters.on(MessageSent<kind>{{at(1, now), sent.message, sent}});
     }
+    void answer_heartbeat(std::uint64_t round) {
+        Message const reply{.from = BrokerId{3}, .from_disk = truth.disk_of(3), .round = round};
+        counters.on(ReplyHandled<MessageKind::heartbeat_reply>{{at(1), reply}});
+    }
+    LinkCounters counters{evidence()};
 };
 
 }  // namespace
@@ -87,8 +69,9 @@ TEST_CASE("R16: a message names a term that is not durable; a pre-vote may", "[s
 }
 
 TEST_CASE("R16: a granted vote that is not durable; a rejected one need not be", "[sim]") {
-    WatchedCluster cluster{0, 1, 1};
+    WatchedCluster cluster{0, 2, 1};
     cluster.elect(1);  // its own vote of term 1 is durable
+    leaves(cluster, 1, {.kind = MessageKind::vote, .term = Term{1}, .force = true});
     Message vote{.kind = MessageKind::vote_reply, .to = BrokerId{1}, .term = Term{1}};
     leaves(cluster, 1, vote);
     vote.to = BrokerId{2};
@@ -133,14 +116,12 @@ TEST_CASE("R11: a vote is refused to a candidate whose log is long enough", "[si
     REQUIRE(cluster.replica(2).raft().term() == Term{9});
     REQUIRE(cluster.replica(2).raft().ballot().hard_state().vote == BrokerId{});
 
-    cluster.messages.on(
-        MessageHandled<MessageKind::vote>{2, cluster.replica(2), {.message = ask}, Time{}});
+    VoteRules{cluster.evidence()}.on(MessageHandled<MessageKind::vote>{cluster.at(2), ask});
     CHECK(cluster.fired_all().empty());  // that log was empty
 
     ask.index = LogIndex{1};
     ask.log_term = Term{1};
-    cluster.messages.on(
-        MessageHandled<MessageKind::vote>{2, cluster.replica(2), {.message = ask}, Time{}});
+    VoteRules{cluster.evidence()}.on(MessageHandled<MessageKind::vote>{cluster.at(2), ask});
 
     CHECK(cluster.fired("R11"));
 }
@@ -171,9 +152,9 @@ TEST_CASE("R26: a leader goes on though no quorum answers it", "[sim]") {
             if (is_heard) {
                 Message reply{.from = BrokerId{2}};
                 reply.from_disk = cluster.truth.disk_of(2);
-                contact.on(AnyReplyHandled{1, cluster.replica(1), reply, Time{}});
+                contact.on(AnyReplyHandled{{cluster.at(1), reply}});
             } else {
-                contact.on(LeaderStepped{1, cluster.replica(1)});
+                contact.on(LeaderStepped{cluster.at(1), false});
             }
         }
 
@@ -227,73 +208,37 @@ TEST_CASE("R16: a vote request that names an entry which may be lost", "[sim]") 
 TEST_CASE("R16: bytes that are not a message", "[sim]") {
     WatchedCluster cluster{0, 1, 1};
 
-    EventStream{cluster.evidence(), broker::Tuning{}, cluster.raft}.on_datagram(1, Bytes(5));
+    cluster.stream.on_datagram(1, Bytes(5));
 
     CHECK(cluster.fired("R16"));
 }
 
-TEST_CASE("L5: a leader repeats entries only for rejections that last", "[sim]") {
-    Follower link;
-    link.append(5, 1);
-    link.append(5, 1);  // nothing is confirmed yet: the append may have been lost
-    link.reply(6, false);
-    link.append(6, 2);
-    link.append(8, 2);
-    link.reply(8, true);
-    link.now = link.now + link.patience;
-    link.append(6, 2);
-    CHECK(link.cluster.fired_all().empty());
-    link.reply(8, false);
-    link.append(8, 2);
-
-    SECTION("at the first rejection") {
-        link.reply(9, true);
-    }
-    SECTION("without one") {}
-    link.append(8, 2);
-
-    CHECK(link.cluster.fired("L5"));
-}
-
-TEST_CASE("L5: a leader repeats the entries behind a snapshot", "[sim]") {
-    Follower link;
-    link.append(0, 2);
-    link.reply(2, false);
-    link.append(2, 6);
-    bool const is_sent = GENERATE(true, false);
-    if (is_sent) {
-        leader_sends<MessageKind::snapshot>(link.appends, 4, 0, link.now);
-        link.reply(4, false);
-    }
-
-    link.append(4, 4);
-
-    CHECK(link.cluster.fired("L5") != is_sent);
-}
-
-TEST_CASE("L5: a leader sends old entries one by one, though several fit", "[sim]") {
-    WatchedCluster cluster{0, 1, 1};
-    cluster.elect(1);
-    for (int i = 0; i < 16; ++i) {
-        cluster.produce(1, "a");
-    }
-    bool const is_stored = GENERATE(false, true);  // else the leader cannot read them back
-    cluster.settle_but(is_stored ? 0 : 1);
-    // In 200 bytes there is room for two of these batches, but not for their frames.
-    broker::Tuning tuning;
-    tuning.raft.max_append_bytes = GENERATE(1U, 200U, 1000U);
-    bool const fit = tuning.raft.max_append_bytes == 1000;
-    RepeatedAppends appends{cluster.evidence(), tuning};
-    follower_replies(appends, cluster.replica(1), 0, false, Time{1});
-    for (std::uint64_t behind = 0; behind < 10; ++behind) {
-        CHECK(cluster.fired_all().empty());
-        leader_sends<MessageKind::append>(appends, behind, 1, Time{1});
-        if (cluster.fired("L5")) {
-            break;
+TEST_CASE_METHOD(Counted, "L9: a lagging follower answers heartbeats, and gets nothing", "[sim]") {
+    enum class Then : std::uint8_t { starved, served, early };
+    Then const then = GENERATE(Then::starved, Then::served, Then::early);
+    send<MessageKind::heartbeat>(3, 100);
+    for (std::uint64_t round = 1; round <= 40; ++round) {
+        answer_heartbeat(then == Then::early ? round : 100 + round);
+        if (then == Then::served && round % 10 == 0) {
+            send<MessageKind::append>(3, 0);
+            send<MessageKind::heartbeat>(3, 100 + round);
         }
     }
+    CHECK(fired("L9") == (then == Then::starved));
+}
 
-    CHECK(cluster.fired("L5") == (fit && is_stored));
+TEST_CASE_METHOD(Counted, "L9: a member hears of its leader once per election timeout", "[sim]") {
+    Duration const timeout = broker::Tuning{}.raft.election_timeout;
+    std::int64_t const every = GENERATE(4, 5);  // quarters of it
+    for (std::int64_t quarter = 1; quarter <= 20; ++quarter) {
+        Time const now = Time{} + timeout * quarter / 4;
+        counters.on(LeaderStepped{at(1, now), true});
+        send<MessageKind::heartbeat>(2, 1, now);
+        if (quarter % (every + 1) == 0) {
+            send<MessageKind::heartbeat>(3, 1, now);
+        }
+    }
+    CHECK(fired("L9") == (every == 5));
 }
 
 TEST_CASE("R26: a leader tells a node to campaign that lacks its last entry", "[sim]") {
@@ -330,15 +275,14 @@ TEST_CASE("R26: a leader tells a node to campaign that lacks its last entry", "[
     SECTION("and leads again in a term that it had not stored before it crashed") {
         cluster.produce(1, "a");
         cluster.settle();
-        broker::Fact stepped_down{broker::FactKind::stepped_down};
-        stepped_down.term = Term{1};
-        cluster.messages.on(SteppingDown{1, stepped_down});
-        cluster.messages.on(ProcessEnded{1});
+        Successors rule{cluster.evidence()};
+        rule.on(SteppingDown{cluster.at(1), Term{1}});
+        rule.on(ProcessEnded{1});
         cluster.cut(3);
         cluster.produce(1, "b");
         cluster.settle();
 
-        leaves(cluster, 1, order);
+        rule.on(MessageSent<MessageKind::timeout_now>{{cluster.at(1), order, {}}});
 
         CHECK(cluster.fired("R26"));
     }
@@ -349,8 +293,8 @@ TEST_CASE("R26: a leader without the votes of a quorum", "[sim]") {
     cluster.elect(1);
     CHECK_FALSE(cluster.fired("R26"));
 
-    MessageRules without_votes{cluster.evidence()};
-    without_votes.on(BecameLeader{1, cluster.replica(1), Time{}});
+    VoteRules without_votes{cluster.evidence()};
+    without_votes.on(BecameLeader{cluster.at(1)});
 
     CHECK(cluster.fired("R26"));
 }
@@ -361,14 +305,14 @@ TEST_CASE("L5: each reply permits one window of bytes, in messages of bounded si
     tuning.raft.max_inflight_bytes = 250;
     tuning.raft.max_append_bytes = 150;
     tuning.raft.snapshot_chunk = 99;
-    AppendBytes rule{cluster.evidence(), tuning};
+    LinkCounters rule{cluster.evidence(tuning)};
     Bytes const payload(100);
     broker::raft::Received sent;
     sent.message = Message{
         .kind = MessageKind::append, .from = BrokerId{1}, .to = BrokerId{2}, .term = Term{1}};
     auto const send = [&](std::size_t entries) {
         sent.entries.assign(entries, {Term{1}, false, payload});
-        rule.on(PayloadSent{PartitionId{0}, sent});
+        rule.on(MessageSent<MessageKind::append>{{cluster.at(1), sent.message, sent}});
     };
     send(2);
     send(2);

@@ -1,4 +1,5 @@
 // Tests of B17: which answers to ListOffsets are right, and until when an outdated one is legal.
+#include "sim/clients/record_times.h"
 #include "tests/sim/clients/answering.h"
 
 #include <array>
@@ -60,8 +61,8 @@ struct LookedUp : WatchedCluster {
         Violations own;
         broker::Tuning tuning;
         tuning.raft.read_index = read_index;
-        SendInvariants judge{{topics(), truth, losses, logs, own, &times}, tuning};
-        judge.on_response(host, tag, payload_of(response, tag.version), node(host));
+        EventStream{{topics(), tuning, model, own, nullptr, &times}, model}.on_response(
+            host, node(host), tag, payload_of(response, tag.version));
         return std::none_of(own.list().begin(), own.list().end(),
                             [](Violation const& one) { return one.id == "B17"; });
     }

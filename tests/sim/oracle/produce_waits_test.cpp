@@ -14,7 +14,7 @@ struct Waited : Answering {
     VirtualNetwork network{
         1, 1, 1, Distribution::fixed(100'000), Distribution::fixed(100'000), scheduler};
     Duration const longest{1'000'000'000};  // as the broker allows
-    ProduceWaits waits{evidence(&network), {.broker = {.request_timeout = longest}}};
+    ProduceWaits waits{evidence({.broker = {.request_timeout = longest}}, &network)};
     Time const arrived{3600'000'000'000};
 
     void arrive(Duration max_wait, std::int16_t acks = -1) {
@@ -26,12 +26,12 @@ struct Waited : Answering {
         Connection& connection = network.connections().at(0);
         connection.expected.push_back(tag);
         ++connection.arrived;
-        waits.on(RequestArrived{1, 0, tag});
+        waits.on(RequestArrived{{1, node(1), {}}, 0, tag});
     }
     void step_over(Time clock, bool has_woken) {
         broker::Event const cause =
             has_woken ? broker::Event{broker::DeadlineReached{}} : broker::ConnectionClosed{};
-        waits.on(StepEnded{1, node(1), cause, clock});
+        waits.on(StepEnded{{1, node(1), clock}, cause});
     }
 };
 

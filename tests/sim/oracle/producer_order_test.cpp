@@ -1,8 +1,7 @@
 // Tests of B3: what the committed log may hold of one idempotent producer.
-#include "sim/oracle/invariants/producer_order.h"
+#include "sim/oracle/model/producer_order.h"
 
 #include "broker_core/broker/partition_state.h"
-#include "sim/oracle/invariants/cluster_log.h"
 
 #include <catch2/catch.hpp>
 
@@ -55,11 +54,11 @@ broker::raft::Entry entry_of(std::optional<std::int64_t> elapsed_ms, std::int64_
 
 TEST_CASE("B3: only marks of leaders move the producer clock of a log", "[sim]") {
     InfoLog log;
-    log.push_entry(entry_of(std::nullopt, INT64_MAX), nullptr);
-    log.push_entry(entry_of(125), nullptr);
-    log.push_entry(entry_of(std::nullopt, -1), nullptr);
-    log.push_entry(broker::raft::Entry{broker::Term{1}, true, {}}, nullptr);
-    log.push_entry(entry_of(7), nullptr);
+    log.append(entry_of(std::nullopt, INT64_MAX));
+    log.append(entry_of(125));
+    log.append(entry_of(std::nullopt, -1));
+    log.append(broker::raft::Entry{broker::Term{1}, true, {}});
+    log.append(entry_of(7));
 
     std::vector<std::int64_t> clock_ms;
     for (LogIndex index{1}; index <= log.last_index(); ++index) {
@@ -68,7 +67,7 @@ TEST_CASE("B3: only marks of leaders move the producer clock of a log", "[sim]")
     CHECK(clock_ms == std::vector<std::int64_t>{0, 125, 125, 125, 132});
 
     log.truncate(LogIndex{2});
-    log.push_entry(entry_of(3), nullptr);
+    log.append(entry_of(3));
     CHECK(log.at(LogIndex{2})->clock_ms == 3);
 }
 
@@ -106,7 +105,8 @@ TEST_CASE("B3: every sequence once, in order, from 0", "[sim]") {
         INFO(one.name);
         ProducerOrder order{{one.unknown, broker::Duration{1'000'000'000}}};
         for (std::size_t i = 0; i < one.log.size(); ++i) {
-            bool const wrong = order.commit(broker::LogIndex{i + 1}, one.log[i]).has_value();
+            bool const wrong = !order.disorder(one.log[i]).empty();
+            order.commit(broker::LogIndex{i + 1}, one.log[i]);
             CHECK(wrong == (one.last_is_wrong && i + 1 == one.log.size()));
         }
     }
@@ -118,9 +118,9 @@ TEST_CASE("R22: a producer table matches the committed log", "[sim]") {
                                                           broker::Duration{1'000'000'000}};
     ProducerOrder order{options};
     // Producer 7 in entries 1 and 3, producer 8 in entry 2.
-    CHECK_FALSE(order.commit(broker::LogIndex{1}, batch(7, 0, 2)).has_value());
-    CHECK_FALSE(order.commit(broker::LogIndex{2}, batch(8, 0, 1)).has_value());
-    CHECK_FALSE(order.commit(broker::LogIndex{3}, batch(7, 2, 3)).has_value());
+    order.commit(broker::LogIndex{1}, batch(7, 0, 2));
+    order.commit(broker::LogIndex{2}, batch(8, 0, 1));
+    order.commit(broker::LogIndex{3}, batch(7, 2, 3));
     auto const table = [&](std::vector<ProducerNumbers> const& batches) {
         broker::partition::ProducerState state{options};
         std::int64_t offset = 0;

@@ -1,7 +1,5 @@
 // Tests of the Raft rules: each fires on a history that breaks it, and not on the legal one
 // beside it.
-#include "sim/oracle/invariants/raft_invariants.h"
-
 #include "tests/sim/oracle/watched_cluster.h"
 
 namespace brokersim {
@@ -21,7 +19,7 @@ struct VoteDisk : WatchedCluster {
         sequence += 2;
         wal::HardStateSlot const slot{sequence, HardState{Term{term}, BrokerId{vote}}, 1, {}};
         truth.durable(1, 100, 0, wal::encode_hard_state_slot(slot));
-        raft.on_disk(1, PartitionId{0});
+        stream.publish(DiskChanged{{1, partition(), {}}});
     }
     std::uint64_t sequence = 1000;  // newer than what the node itself wrote
 };
@@ -49,7 +47,7 @@ TEST_CASE("invariants: a normal run of a cluster violates no rule", "[sim]") {
         INFO(name_of(rule));
         CHECK(cluster.violations.checks().of(rule) > 0);
     }
-    CHECK(cluster.logs.committed(PartitionId{0}).last_index() >= LogIndex{6});
+    CHECK(cluster.partition().committed.last_index() >= LogIndex{6});
 }
 
 TEST_CASE("R1: two leaders of one term, however far apart", "[sim]") {
@@ -125,7 +123,7 @@ TEST_CASE("B2: a leader starts to commit without an acknowledged entry", "[sim]"
         cluster.elect(1);
         cluster.produce(1, "a");
         cluster.settle();
-        InfoLog& committed = cluster.logs.committed(PartitionId{0});
+        InfoLog& committed = cluster.partition().committed;
         LogIndex const last = committed.last_index();
         if (lacking) {
             // As if another entry had been committed and acknowledged than the nodes hold.
@@ -134,7 +132,7 @@ TEST_CASE("B2: a leader starts to commit without an acknowledged entry", "[sim]"
             committed.truncate(last);
             committed.push(other);
         }
-        cluster.logs.acknowledge(PartitionId{0}, last);
+        cluster.partition().promises.acknowledged_entry = last;
 
         cluster.elect(2);
 
@@ -165,7 +163,7 @@ TEST_CASE("R6: equal reports of several brokers are allowed", "[sim]") {
     cluster.settle();
 
     CHECK_FALSE(cluster.fired("R6"));
-    CHECK(cluster.logs.committed(PartitionId{0}).last_index() == LogIndex{2});
+    CHECK(cluster.partition().committed.last_index() == LogIndex{2});
 }
 
 TEST_CASE("R7: a commit on one disk of three; with one voter it is a majority", "[sim]") {
@@ -200,12 +198,12 @@ TEST_CASE("R8: a leader commits an entry of an older term by counting", "[sim]")
     for (bool const old_term : {false, true}) {
         WatchedCluster cluster{0, 1, 1};
         cluster.elect_only(1);
-        InfoLog& memory = cluster.logs.memory(1, PartitionId{0});
+        InfoLog& memory = cluster.partition().replicas[0].log;
         REQUIRE(memory.last_index() == LogIndex{1});
         if (old_term) {
             EntryInfo entry = *memory.at(LogIndex{1});
             entry.term = Term{0};
-            memory.clear();
+            memory.truncate(LogIndex{1});
             memory.push(entry);
         }
 
@@ -245,7 +243,7 @@ TEST_CASE("R9: the commit index falls within an incarnation; a restart may reset
         cluster.produce(1, "a");
         cluster.settle();
         if (restarted) {
-            cluster.raft.on_down(1);
+            cluster.stream.on_down(1);
         }
         cluster.report_as(2, 1);
 
@@ -258,14 +256,14 @@ TEST_CASE("R9: the commit index falls within an incarnation; a restart may reset
 TEST_CASE("R10: two votes in one term, also over incarnations", "[sim]") {
     VoteDisk disk;
     disk.durable(5, 2);
-    disk.raft.on_down(1);
+    disk.stream.on_down(1);
     disk.durable(5, 2);
     disk.durable(6, 3);
     CHECK_FALSE(disk.fired("R10"));
 
     disk.truth.power_lost(1);
     disk.truth.linked(1, 100, "p0.state", true);
-    disk.raft.on_down(1);
+    disk.stream.on_down(1);
     disk.durable(5, 3);
 
     CHECK(disk.fired("R10"));
@@ -284,7 +282,7 @@ TEST_CASE("R13: a committed entry is truncated; an uncommitted one may be", "[si
             cluster.elect(4);
             cluster.produce(4, "x");
             cluster.settle();
-            CHECK(cluster.logs.committed(PartitionId{0}).last_index() == LogIndex{2});
+            CHECK(cluster.partition().committed.last_index() == LogIndex{2});
         }
         cluster.elect(2);
         cluster.cut(0);
@@ -314,10 +312,10 @@ TEST_CASE("R13: a leader of a term before the commit may still truncate the entr
             cluster.elect_only(4);
             cluster.restart(4);
         }
-        CHECK(cluster.logs.committed(PartitionId{0}).last_index() == LogIndex{1});
+        CHECK(cluster.partition().committed.last_index() == LogIndex{1});
         cluster.elect(4);
         CHECK(cluster.replica(4).raft().term() == Term{older ? 3U : 2U});
-        CHECK(cluster.logs.committed(PartitionId{0}).last_index() > LogIndex{2});
+        CHECK(cluster.partition().committed.last_index() > LogIndex{2});
 
         cluster.arrive_late(1);
 

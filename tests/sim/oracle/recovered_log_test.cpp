@@ -54,13 +54,13 @@ TEST_CASE("R24: a power loss of an honest disk takes a committed entry that was 
         cluster.produce(1, "a");
         cluster.settle();
 
-        cluster.raft.before_honest_power_loss(1);
+        cluster.stream.publish(HonestPowerLoss{1, false});
         if (takes) {
             cluster.disk(1).files().replace(older);
         } else {
             cluster.disk(1).crash_power();
         }
-        cluster.raft.after_honest_power_loss(1);
+        cluster.stream.publish(HonestPowerLoss{1, true});
 
         CHECK(cluster.fired_all() == (takes ? "R24" : ""));
     }
@@ -96,8 +96,8 @@ TEST_CASE("R24: a start that was interrupted may have left its damage to the nex
         cluster.produce(1, "a");
         cluster.settle();
         if (is_second) {
-            cluster.raft.on_start(1,
-                                  [](std::uint32_t, std::uint64_t, std::uint64_t) { return true; });
+            cluster.stream.publish(ProcessStarting{
+                1, [](std::uint32_t, std::uint64_t, std::uint64_t) { return true; }});
         }
         // As if it had removed what was unreadable: a log without its beginning remains.
         DiskImage image = cluster.disk(1).files().image();

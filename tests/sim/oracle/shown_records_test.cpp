@@ -47,7 +47,7 @@ TEST_CASE("B22: an offset within the log is called out of range", "[sim]") {
     protocol::FetchResponse response;
     response.topics.push_back({"orders", {{.error = protocol::KafkaError::offset_out_of_range}}});
 
-    bench.send.on_response(1, tag, payload_of(response, 11), bench.node(1));
+    bench.stream.on_response(1, bench.node(1), tag, payload_of(response, 11));
 
     CHECK(bench.fired("B22") == (offset <= 2));
 }
@@ -127,8 +127,8 @@ TEST_CASE("B6: ListOffsets may show the same watermark as a fetch", "[sim]") {
         topic.name = "orders";
         topic.partitions.push_back({.index = 0, .offset = broker::Offset{latest}});
 
-        bench.send.on_response(1, RequestTag{RequestKind::list_offsets, 1, 2},
-                               payload_of(response, 2), bench.node(1));
+        bench.stream.on_response(1, bench.node(1), RequestTag{RequestKind::list_offsets, 1, 2},
+                                 payload_of(response, 2));
 
         CHECK(bench.fired("B6") == (latest == 3));
     }
@@ -145,13 +145,13 @@ TEST_CASE("B6: a record at or above the watermark is served", "[sim]") {
 TEST_CASE("B6: a later request is shown a smaller watermark; an earlier one may be", "[sim]") {
     Answering bench;
     RequestTag earlier{RequestKind::fetch};
-    bench.send.on_request(earlier);
+    bench.stream.on_request(earlier);
     bench.show_watermark(2);
     bench.show_watermark(1, earlier);  // its response was sent before
     CHECK(bench.fired_all().empty());
 
     RequestTag later{RequestKind::fetch};
-    bench.send.on_request(later);
+    bench.stream.on_request(later);
     bench.show_watermark(1, later);
 
     CHECK(bench.fired_all() == "B6");
@@ -160,13 +160,13 @@ TEST_CASE("B6: a later request is shown a smaller watermark; an earlier one may 
 TEST_CASE("B6: after an acknowledgement no later epoch shows a smaller watermark", "[sim]") {
     Answering bench;
     RequestTag earlier{RequestKind::fetch};
-    bench.send.on_request(earlier);
+    bench.stream.on_request(earlier);
     bench.acknowledge(-1, 1, bench.crc_a);
     bench.show_watermark(1, earlier);
     CHECK(bench.fired_all().empty());
 
     RequestTag later{RequestKind::fetch};
-    bench.send.on_request(later);
+    bench.stream.on_request(later);
     bench.show_watermark(1, later);
 
     CHECK(bench.fired_all() == "B6");
@@ -179,7 +179,7 @@ TEST_CASE("B6: with read index no ListOffsets is stale, whichever broker answers
     Answering bench;
     broker::Tuning tuning;
     tuning.raft.read_index = read_index;
-    SendInvariants send{bench.evidence(), tuning};
+    EventStream stream{bench.evidence(tuning), bench.model};
     RequestTag tag{RequestKind::list_offsets, 1, 2};
     // A leader of a later epoch has shown more than this leader, which does not know of it.
     (is_shown ? tag.watermark_floor : tag.acked_floor) = 2;
@@ -189,7 +189,7 @@ TEST_CASE("B6: with read index no ListOffsets is stale, whichever broker answers
     topic.name = "orders";
     topic.partitions.push_back({.index = 0, .offset = broker::Offset{latest}});
 
-    send.on_response(1, tag, payload_of(response, 2), bench.node(1));
+    stream.on_response(1, bench.node(1), tag, payload_of(response, 2));
 
     CHECK(bench.fired("B6") == (read_index && latest == 1));
 }
@@ -197,7 +197,7 @@ TEST_CASE("B6: with read index no ListOffsets is stale, whichever broker answers
 TEST_CASE("B11: a later request sees a lower log start; an earlier one may", "[sim]") {
     Answering bench;
     RequestTag earlier{RequestKind::fetch};
-    bench.send.on_request(earlier);
+    bench.stream.on_request(earlier);
     bench.log_start = 1;
     bench.show_watermark(2);
     bench.log_start = 0;
@@ -205,7 +205,7 @@ TEST_CASE("B11: a later request sees a lower log start; an earlier one may", "[s
     CHECK(bench.fired_all().empty());
 
     RequestTag later{RequestKind::fetch};
-    bench.send.on_request(later);
+    bench.stream.on_request(later);
     bench.show_watermark(2, later);
 
     CHECK(bench.fired_all() == "B11");

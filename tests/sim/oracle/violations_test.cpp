@@ -1,5 +1,5 @@
 // Tests of the list of broken rules.
-#include "sim/oracle/invariants/violation.h"
+#include "sim/oracle/budgets.h"
 
 #include <catch2/catch.hpp>
 
@@ -41,49 +41,38 @@ TEST_CASE("violations: each keeps the entry that it is about for itself", "[sim]
     CHECK(violations.list()[1].index == 0);
 }
 
-TEST_CASE("violations: later ones rule out mechanisms of the first", "[sim]") {
+TEST_CASE("violations: the first difference names a symptom, or else the rule does", "[sim]") {
     Violations violations;
+    Mechanisms differences{Mechanism::quorum_miscounted, Mechanism::write_not_synced};
+    violations.examine_with([&] { return differences; });
     auto const text = [] { return std::string{"text"}; };
-    Mechanisms const general{Mechanism::quorum_miscounted};
-    Mechanisms const both{Mechanism::quorum_miscounted, Mechanism::half_counted_as_majority};
-
-    violations.by(both).add("R7", 1, text);
-    CHECK(violations.symptoms().front().name() == "half_counted_as_majority");
+    violations.add("R7", 1, text);
+    violations.add("R16", 1, text);
+    differences = {};
     violations.add("R9.vote", 1, text);
-    violations.by(general).add("R20", 1, text);
     violations.add("R9.commit", 1, text);
     violations.add("R9.vote", 1, text);
-    violations.by({Mechanism::write_not_synced}).add("R7", 1, text);
 
     std::vector<std::string_view> names;
     for (const Symptom& symptom : violations.symptoms()) {
         names.push_back(symptom.name());
     }
-    CHECK(names == std::vector<std::string_view>{"quorum_miscounted", "R9.vote", "R9.commit",
-                                                 "write_not_synced"});
-    CHECK(violations.symptoms().front().at_first == both);
-    CHECK(violations.list().size() == 3);
+    CHECK(names == std::vector<std::string_view>{"write_not_synced", "R9.vote", "R9.commit"});
+    CHECK(violations.symptoms().front().at_first.contains(Mechanism::quorum_miscounted));
 }
 
-TEST_CASE("violations: what the examiner finds goes before what the rule tells", "[sim]") {
-    struct OfDisks final : Examiner {
-        [[nodiscard]] Mechanisms examine(const Breach& breach) const override {
-            return Mechanisms{}.add_if(breach.index == broker::LogIndex{4},
-                                       Mechanism::name_not_synced);
-        }
-    } const examiner;
+TEST_CASE("violations: a text begins with the culprit, and a budget allows its limit", "[sim]") {
     Violations violations;
-    violations.examine_with(examiner);
-    auto const text = [] { return std::string{"text"}; };
+    CHECK(require(violations, "R9.vote", true, 2, "fails"));
+    CHECK_FALSE(require(violations, "R9.vote", false, 2, "votes for {} in term {} after {}",
+                        broker::BrokerId{3}, broker::Term{4}, broker::Duration{5'000'000}));
+    CHECK(violations.checks().of(Rule::r9) == 2);
+    CHECK(violations.list().at(0).text == "n2 votes for n3 in term 4 after 5 ms");
 
-    violations.about(broker::PartitionId{}, broker::LogIndex{4})
-        .by({Mechanism::ack_before_copies})
-        .add("R16", 1, text);
-    violations.add("B1", 1, text);  // neither the entry nor the mechanism is left over
-
-    REQUIRE(violations.symptoms().size() == 2);
-    CHECK(violations.symptoms()[0].name() == "name_not_synced");
-    CHECK(violations.symptoms()[1].name() == "B1");
+    CHECK(charge(violations, {}, budgets::obsolete_files, {6, 1, "orders/0", 2}));
+    CHECK_FALSE(charge(violations, {}, budgets::obsolete_files, {4, 1, "orders/0"}));
+    CHECK(violations.list().at(1).text ==
+          "n1 keeps 4 snapshots or indexes of removed segments of orders/0; the budget is 3");
 }
 
 }  // namespace brokersim

@@ -11,13 +11,8 @@ using broker::TopicConfig;
 WatchedCluster::WatchedCluster(std::uint32_t clustered, std::uint32_t islands,
                                std::uint32_t judged_replicas, std::uint64_t judged_bytes)
     : judged_topics_{{TopicConfig{"orders", 1, judged_replicas, 0}}, clustered + islands},
-      truth{clustered + islands, 1},
-      losses{clustered + islands, 1, broker::Durability::fsync, truth},
-      logs{judged_topics_},
-      raft{evidence(), broker::Tuning{.broker = {.retention_bytes = judged_bytes}}},
-      beliefs{evidence(), broker::Tuning{}},
-      messages{evidence()},
-      send{evidence(), broker::Tuning{}} {
+      model{judged_topics_, {}},
+      stream{evidence({.broker = {.retention_bytes = judged_bytes}}), model} {
     for (std::uint32_t host = 1; host <= clustered + islands; ++host) {
         auto fresh = std::make_unique<Machine>();
         fresh->clustered = host <= clustered;
@@ -49,7 +44,8 @@ void WatchedCluster::boot(std::uint32_t host) {
     auto const unreadable = [&disk](std::uint32_t inode, std::uint64_t begin, std::uint64_t end) {
         return disk.faults().damage.is_damaged(inode, begin, end);
     };
-    raft.on_start(machine.name, damage_met_ ? Unreadable{unreadable} : Unreadable{});
+    stream.publish(
+        ProcessStarting{machine.name, damage_met_ ? Unreadable{unreadable} : Unreadable{}});
     if (shown_ != nullptr) {
         machine.disk->disk.files().replace(*std::exchange(shown_, nullptr));
     }
@@ -60,8 +56,7 @@ void WatchedCluster::boot(std::uint32_t host) {
 }
 
 void WatchedCluster::restart(std::uint32_t host) {
-    raft.on_down(machine(host).name);
-    beliefs.on(ProcessEnded{machine(host).name});
+    stream.on_down(machine(host).name);
     if (machine(host).disk->pending() > 0) {
         (void)machine(host).disk->crash_process();
     }
@@ -74,21 +69,16 @@ void WatchedCluster::step(std::uint32_t host, broker::Event const& event) {
     const auto* const records =
         admin == nullptr ? nullptr : std::get_if<broker::DeleteRecords>(&admin->what);
     if (records != nullptr && !hides_requests_) {
-        raft.on_delete_records(admin->partition, records->before);
+        std::int64_t& asked = partition().promises.deletion_asked;
+        asked = std::max(asked, records->before.value());
     }
     machine.node->step(broker::Instant{now_, now_}, event);
-    for (broker::Fact const& fact : machine.node->facts()) {
-        if (fact.kind == broker::FactKind::stepped_down) {
-            messages.on(SteppingDown{machine.name, fact});
-        }
-    }
-    raft.on_step(machine.name, *machine.node, now_, damage_met_);
-    beliefs.on(ReplicaHadInput{machine.name, *machine.node->replica(PartitionId{0})});
+    stream.on_step(machine.name, *machine.node, {event, {now_, now_}, damage_met_});
 }
 
 void WatchedCluster::complete_one(std::uint32_t host) {
     broker::DiskDone const done = machine(host).disk->complete_at(0);
-    raft.on_disk(host, PartitionId{0});
+    stream.publish(DiskChanged{{host, partition(), {}}});
     step(host, done);
 }
 
@@ -104,12 +94,7 @@ bool WatchedCluster::deliver(std::uint32_t from) {
         bool const lost = effect.kind != Effect::Kind::datagram || !machine.clustered ||
                           from == cut_ || effect.to + 1 == cut_;
         if (!lost) {
-            broker::raft::Received sent;
-            if (!broker::is_notice(effect.bytes) &&
-                broker::raft::decode(ByteSpan{effect.bytes}.subspan(broker::datagram_header_bytes),
-                                     sent)) {
-                messages.on(AnyMessageSent{from, PartitionId{0}, sent.message, now_});
-            }
+            stream.on_datagram(from, effect.bytes);
             step(effect.to + 1, broker::DatagramReceived{broker::BrokerId{from}, effect.bytes});
         }
     }
@@ -201,7 +186,9 @@ bool WatchedCluster::fired(std::string const& id) const {
 std::string WatchedCluster::fired_all() const {
     std::string ids;
     for (Violation const& violation : violations.list()) {
-        ids += (ids.empty() ? "" : " ") + violation.id;
+        bool const is_of_island =
+            violation.id == "R26" && !machines_[violation.node - 1]->clustered;
+        ids += is_of_island ? "" : (ids.empty() ? "" : " ") + violation.id;
     }
     return ids;
 }

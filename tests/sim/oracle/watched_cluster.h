@@ -1,4 +1,4 @@
-// WatchedCluster: whole nodes on simulated disks checked by the invariants, outside any run.
+// WatchedCluster: whole nodes on simulated disks under the whole event stream, outside any run.
 //
 // Hosts 1..clustered are one cluster of that many brokers; each host behind them is an island, a
 // cluster of its own whose broker also calls itself 1. What a host does may be reported as done by
@@ -6,15 +6,13 @@
 #pragma once
 
 #include "broker_core/partition/record_batch.h"
-#include "sim/oracle/invariants/beliefs.h"
-#include "sim/oracle/invariants/message_rules.h"
-#include "sim/oracle/invariants/raft_invariants.h"
-#include "sim/oracle/invariants/send_invariants.h"
+#include "sim/oracle/event_stream.h"
 #include "sim/world/host.h"
 #include "tests/support/manual_disk.h"
 
 #include <catch2/catch.hpp>
 
+#include <deque>
 #include <memory>
 #include <span>
 #include <string>
@@ -46,8 +44,15 @@ public:
     void settle_but(std::uint32_t host);
     [[nodiscard]] VirtualDisk& disk(std::uint32_t host) { return machine(host).disk->disk; }
     [[nodiscard]] broker::Topics const& topics() const { return judged_topics_; }
-    [[nodiscard]] Evidence evidence(const VirtualNetwork* network = nullptr) {
-        return {judged_topics_, truth, losses, logs, violations, nullptr, network};
+    /// For a further checker, which reports to the same violations.
+    [[nodiscard]] Evidence evidence(const broker::Tuning& tuning = {},
+                                    const VirtualNetwork* network = nullptr) {
+        return {judged_topics_, tunings_.emplace_back(tuning), model, violations, network};
+    }
+    [[nodiscard]] PartitionModel& partition() { return model[PartitionId{0}]; }
+    /// The base of an event about the host's replica.
+    [[nodiscard]] AtReplica at(std::uint32_t host, Time now = {}) {
+        return {{host, partition(), now}, node(host), replica(host)};
     }
     /// Datagrams from and to this host are lost from now on; 0: no host.
     void cut(std::uint32_t host) { cut_ = host; }
@@ -70,8 +75,9 @@ public:
     [[nodiscard]] broker::Replica const& replica(std::uint32_t host) {
         return *node(host).replica(PartitionId{0});
     }
+    /// id: without a detail. Every subscribed checker reports here too.
     [[nodiscard]] bool fired(std::string const& id) const;
-    /// Ids of all rules that fired, in order.
+    /// Ids of all rules that fired, in order, except for the election of an island.
     [[nodiscard]] std::string fired_all() const;
 
 private:
@@ -91,16 +97,14 @@ private:
     void depose_others(std::uint32_t host);
 
     broker::Topics judged_topics_;
+    std::deque<broker::Tuning> tunings_;
 
 public:
-    DiskTruth truth;
-    LossLedger losses;
-    ClusterLog logs;
+    Model model;
+    DiskTruth& truth = model.disks;
+    LossLedger& losses = model.losses;
     Violations violations;
-    RaftInvariants raft;
-    Beliefs beliefs;
-    MessageRules messages;
-    SendInvariants send;
+    EventStream stream;
 
 private:
     std::vector<std::unique_ptr<Machine>> machines_;

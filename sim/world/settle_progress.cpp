@@ -1,0 +1,89 @@
+// Samples disks, logs and transfers.
+#include "sim/world/settle_progress.h"
+
+namespace brokersim {
+
+namespace {
+
+/// Of a broker, or of the transfer of a snapshot. A broker may finish a graceful stop and then meet
+/// damage, and a transfer may also lose its leader.
+constexpr std::uint32_t restarts_max = 4;
+
+}  // namespace
+
+bool SettleProgress::has_advanced() {
+    for (const Host& host : hosts_) {
+        if (!host.up()) {
+            continue;
+        }
+        look_at_disk(host);
+        for (const broker::PartitionInfo& info : setting_.topics.partitions()) {
+            if (const broker::Replica* const replica = host.serving(info.id)) {
+                look_at_replica(host, *replica);
+            }
+        }
+    }
+    return std::exchange(has_advanced_, false);
+}
+
+void SettleProgress::note(const Key& key, std::uint64_t value) {
+    std::uint64_t& highest = highest_[key];
+    has_advanced_ = has_advanced_ || value > highest;
+    highest = std::max(highest, value);
+}
+
+void SettleProgress::look_at_disk(const Host& host) {
+    const DiskFiles& files = host.disk->files();
+    std::uint64_t const created = files.contents().all().size();
+    std::uint64_t const removed = created - std::min(created, files.names().size());
+    if (!starts_.contains(host.number)) {
+        starts_[host.number] = {host.incarnation, files.names().size(), removed,
+                                image_bytes(files)};
+    }
+    const Start& start = starts_[host.number];
+    note({Measure::removed_files, host.number, 0, 0},
+         std::min(removed, start.removed_files + start.files));
+    if (!host.process.recovered && host.incarnation <= start.incarnation + restarts_max) {
+        // Far more than a recovery needs for each file and sector.
+        std::uint64_t const most = 64 * (start.files + 1) + start.bytes / 128;
+        std::uint64_t& first =
+            highest_[{Measure::operations_before, host.number, 0, host.incarnation}];
+        first = first == 0 ? host.disk->operations().submitted() : first;
+        note({Measure::recovery, host.number, 0, host.incarnation},
+             std::min(host.disk->operations().submitted() - first, most));
+    }
+}
+
+void SettleProgress::look_at_replica(const Host& host, const broker::Replica& replica) {
+    PartitionId const partition = replica.partition();
+    const broker::raft::Log& log = replica.raft().log();
+    LogIndex& own = work_.try_emplace({host.number, partition}, log.last_index()).first->second;
+    // Members of groups commit offsets without end, and G4 has its own deadline.
+    for (LogIndex index = log.last_index(); index > std::max(own, log.start()) &&
+                                            partition.value() != setting_.config.offsets_partition;
+         index = index.previous()) {
+        own = log.at(index).control ? own : index;
+    }
+    LogIndex work;
+    for (const auto& [of, last] : work_) {
+        work = of.second == partition ? std::max(work, last) : work;
+    }
+    note({Measure::stored, host.number, partition.value(), 0},
+         std::min(disks_.stored_log(host.number, partition).last_index(), work).value());
+    if (const auto* const leader = std::get_if<broker::raft::Leader>(&replica.raft().role())) {
+        for (const broker::raft::Peer& peer : leader->peers()) {
+            std::uint32_t const follower = peer.member.id.value();
+            note({Measure::confirmed, follower, partition.value(), peer.member.disk.value()},
+                 std::min(peer.progress.match(), work).value());
+            if (peer.progress.installing()) {
+                Transfer& transfer = transfers_[{follower, partition}];
+                std::uint64_t const offset = peer.progress.chunk_offset();
+                bool const has_restarted = offset < std::exchange(transfer.offset, offset);
+                transfer.restarts += has_restarted && transfer.restarts < restarts_max ? 1 : 0;
+                note({Measure::chunks, follower, partition.value(), transfer.restarts}, offset);
+            }
+        }
+    }
+}
+
+}  // namespace brokersim

@@ -1,0 +1,62 @@
+// SettleProgress: tells whether a cluster that has not settled yet is getting closer.
+//
+// Each measure counts only when it passes its highest value so far, and each is bounded by the work
+// that the run has left. So endless elections, restarts and transfers are no progress.
+#pragma once
+
+#include "sim/oracle/disk_truth.h"
+#include "sim/world/host.h"
+#include "sim/world/setting.h"
+
+#include <map>
+#include <tuple>
+
+namespace brokersim {
+
+class SettleProgress {
+public:
+    SettleProgress(const Setting& setting, const DiskTruth& disks, const Hosts& hosts)
+        : setting_{setting}, disks_{disks}, hosts_{hosts} {}
+
+    /// Since the last call.
+    [[nodiscard]] bool has_advanced();
+
+private:
+    enum class Measure : std::uint8_t {
+        operations_before,
+        recovery,
+        removed_files,
+        stored,
+        confirmed,
+        chunks
+    };
+    /// With a host, a partition, and a number that tells the attempts apart.
+    using Key = std::tuple<Measure, std::uint32_t, std::uint32_t, std::uint64_t>;
+    /// A host at first sight.
+    struct Start {
+        std::uint32_t incarnation = 0;
+        std::uint64_t files = 0;
+        std::uint64_t removed_files = 0;
+        std::uint64_t bytes = 0;
+    };
+    struct Transfer {
+        std::uint64_t offset = 0;
+        std::uint64_t restarts = 0;
+    };
+
+    void note(const Key& key, std::uint64_t value);
+    void look_at_disk(const Host& host);
+    void look_at_replica(const Host& host, const broker::Replica& replica);
+
+    Setting setting_;
+    const DiskTruth& disks_;
+    const Hosts& hosts_;
+    std::map<Key, std::uint64_t> highest_;
+    std::map<std::uint32_t, Start> starts_;                                // by host
+    std::map<std::pair<std::uint32_t, PartitionId>, Transfer> transfers_;  // by follower
+    /// By host and partition: the end of its log at first sight, or its last batch of a client.
+    std::map<std::pair<std::uint32_t, PartitionId>, LogIndex> work_;
+    bool has_advanced_ = false;
+};
+
+}  // namespace brokersim
