@@ -9,6 +9,7 @@
 #include "sim/world/setting.h"
 
 #include <map>
+#include <set>
 #include <tuple>
 
 namespace brokersim {
@@ -56,6 +57,7 @@ private:
     std::map<std::pair<std::uint32_t, PartitionId>, Transfer> transfers_;  // by follower
     /// By host and partition: the end of its log at first sight, or its last batch of a client.
     std::map<std::pair<std::uint32_t, PartitionId>, LogIndex> work_;
+    std::set<broker::Member> caught_up_;  // in the partition of the groups
     bool has_advanced_ = false;
 };
 
