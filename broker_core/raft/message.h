@@ -53,7 +53,7 @@ struct Message {
     /// the last entry that no power loss can undo. heartbeat_reply: the last matching entry that
     /// survives a power loss of the sender.
     LogIndex index;
-    /// Of the entry at `index`. heartbeat: at `commit`; rejected append_reply: at `hint`.
+    /// The term of the entry at `index`. heartbeat: at `commit`; rejected append_reply: at `hint`.
     Term log_term;
     LogIndex commit;  // append, heartbeat: the receiver may commit up to here
     LogIndex hint;    // rejected append_reply: the last index where the logs may match

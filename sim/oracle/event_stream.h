@@ -18,7 +18,7 @@ struct BrokerStep {
     Time late_deadline = Time::never();  // the deadline of the next timer, if a fault delays it
 };
 
-/// What an answer promises to a client about everything up to an offset.
+/// An answer's promise to a client about all records up to an offset.
 struct Promise {
     PartitionId partition;
     Told end;                   // behind the last record that it covers

@@ -5,8 +5,8 @@ namespace brokersim {
 
 namespace {
 
-/// Of a broker, or of the transfer of a snapshot. A broker may finish a graceful stop and then meet
-/// damage, and a transfer may also lose its leader.
+/// The most restarts of a broker or a snapshot transfer that count as progress. A broker may finish
+/// a graceful stop and then meet damage, and a transfer may also lose its leader.
 constexpr std::uint32_t restarts_max = 4;
 
 }  // namespace

@@ -14,7 +14,7 @@ struct AdminCall;
 class RecordTimes;
 class Trace;
 
-/// What the rules look at, and where they report. All of it must outlive the checkers.
+/// The inputs of the checkers, and their list of violations. All must outlive the checkers.
 struct Evidence {
     const broker::Topics& topics;
     const broker::Tuning& tuning;

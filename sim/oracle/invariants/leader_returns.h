@@ -43,7 +43,7 @@ public:
     }
 
 private:
-    /// Of one leadership with one configuration.
+    /// The state of the preferred replica during one leadership with one configuration.
     struct Preferred {
         std::pair<Term, LogIndex> since;
         std::optional<broker::Member> other = {};  // nothing: the leadership stays where it is

@@ -78,7 +78,7 @@ private:
     }
 
     std::int64_t idle_limit_ms_ = idle_limit_ms(tuning_.broker.producer_expiry);
-    /// Of the marks behind a batch.
+    /// The longest that the time marks may lag behind a batch.
     Duration lag_max_ = Duration{idle_limit_ms_ * 1'000'000} - tuning_.broker.producer_expiry;
     PerReplica<Clock> clocks_{topics_};
 };

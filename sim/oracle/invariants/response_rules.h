@@ -44,7 +44,7 @@ public:
         }
     }
 
-    /// What contradicts the rest in this node's answer, however old it is; empty: nothing.
+    /// Names a contradiction within this node's answer, however stale it is; empty: none.
     static std::string_view flaw_of(const broker::protocol::MetadataResponse& answer,
                                     const broker::protocol::MetadataPartition& named,
                                     std::uint32_t node) {

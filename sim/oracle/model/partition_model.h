@@ -77,7 +77,7 @@ public:
     [[nodiscard]] bool is_superseded(std::int64_t epoch) const {
         return std::cmp_less(epoch, lineage.value());
     }
-    /// What a legal loss has left of a promise.
+    /// Returns the promise, or an empty one if a legal loss has superseded it.
     [[nodiscard]] Told kept(Told told) const { return is_superseded(told.epoch) ? Told{} : told; }
     /// Where the records begin for a replica with this log start, by the committed log up to
     /// `last`. After a legal loss, its snapshot may keep a start that no entry sets any more.
