@@ -159,10 +159,11 @@ private:
         if (got.error == KafkaError::none || !expected.about) {
             return false;
         }
-        const broker::Replica* const replica = e.broker.replica(*expected.about);
-        return model_[*expected.about].has_ended ||
-               (replica == nullptr ? topics_.topic_of(*expected.about).created_later
-                                   : replica->records().ending());
+        const PartitionModel& partition = model_[*expected.about];
+        return partition.has_ended || partition.committed.ends() ||
+               partition.log_of(e.node).ends() ||
+               (topics_.topic_of(partition.id).created_later &&
+                e.broker.replica(partition.id) == nullptr);
     }
 
     void compare(const Answered& e, const std::vector<ExpectedPart>& wanted,
