@@ -26,6 +26,12 @@ bool SettleProgress::has_advanced() {
     return std::exchange(has_advanced_, false);
 }
 
+void SettleProgress::on_clients_done() {
+    if (!std::exchange(are_clients_done_, true)) {
+        work_.clear();
+    }
+}
+
 void SettleProgress::note(const Key& key, std::uint64_t value) {
     std::uint64_t& highest = highest_[key];
     has_advanced_ = has_advanced_ || value > highest;
@@ -73,17 +79,8 @@ void SettleProgress::look_at_replica(const Host& host, const broker::Replica& re
     if (const auto* const leader = std::get_if<broker::raft::Leader>(&replica.raft().role())) {
         for (const broker::raft::Peer& peer : leader->peers()) {
             std::uint32_t const follower = peer.member.id.value();
-            LogIndex const match = peer.progress.match();
-            // A follower's backlog grows with the commits of groups, until it has caught up once.
-            bool has_backlog = false;
-            if (partition.value() == setting_.config.offsets_partition) {
-                if (match >= replica.raft().commit()) {
-                    caught_up_.insert(peer.member);
-                }
-                has_backlog = !caught_up_.contains(peer.member);
-            }
             note({Measure::confirmed, follower, partition.value(), peer.member.disk.value()},
-                 (has_backlog ? match : std::min(match, work)).value());
+                 std::min(peer.progress.match(), work).value());
             if (peer.progress.installing()) {
                 Transfer& transfer = transfers_[{follower, partition}];
                 std::uint64_t const offset = peer.progress.chunk_offset();

@@ -9,7 +9,6 @@
 #include "sim/world/setting.h"
 
 #include <map>
-#include <set>
 #include <tuple>
 
 namespace brokersim {
@@ -21,6 +20,9 @@ public:
 
     /// Since the last call.
     [[nodiscard]] bool has_advanced();
+    /// The producers and groups have finished. On the first call, all that the logs hold by now
+    /// becomes work for the followers, including the offsets that groups committed since the heal.
+    void on_clients_done();
 
 private:
     enum class Measure : std::uint8_t {
@@ -57,7 +59,7 @@ private:
     std::map<std::pair<std::uint32_t, PartitionId>, Transfer> transfers_;  // by follower
     /// By host and partition: the end of its log at first sight, or its last batch of a client.
     std::map<std::pair<std::uint32_t, PartitionId>, LogIndex> work_;
-    std::set<broker::Member> caught_up_;  // in the partition of the groups
+    bool are_clients_done_ = false;
     bool has_advanced_ = false;
 };
 

@@ -166,6 +166,7 @@ std::optional<Stuck> Settlement::unsettled() {
     if (std::optional<Stuck> stalled = stalled_group()) {
         return stalled;
     }
+    progress_.on_clients_done();
     if (std::optional<Stuck> differ = differing_replicas()) {
         return differ;
     }
