@@ -21,6 +21,7 @@ public:
             if (!found.awaited || found.setbacks != disks_.setbacks(e.node)) {
                 End const whole = end_at(written, written.last_index());
                 found = {.whole = whole,
+                         .unless_reported = whole,
                          .owed = whole,
                          .state = disks_.hard_state(e.node, partition.id),
                          .setbacks = disks_.setbacks(e.node),
@@ -34,8 +35,14 @@ public:
             } else if (e.damage) {
                 const ReplicaFiles& files = disks_.files(e.node, partition.id);
                 found.damaged = true;
-                found.unproven = unproven_frames(files, e.damage).size();
                 found.owed = end_at(written, owed_end(files, written.last_index(), e.damage));
+                // Nothing says that the last group was ever whole, so damage there looks torn.
+                bool const looks_torn =
+                    std::max(found.unless_reported.index, written.last_index()) <=
+                    found.owed.index + unproven_frames(files, e.damage).size();
+                if (looks_torn && found.owed.index < found.unless_reported.index) {
+                    found.unless_reported = found.owed;
+                }
             }
         }
     }
@@ -48,10 +55,7 @@ public:
         found.awaited = false;
         HardState const now = e.raft().ballot().hard_state();
         bool const has_new_floor = now.floor != Term{} && now.floor >= found.state.term;
-        // Nothing says that the last group was ever whole, so damage there looks torn.
-        bool const looks_torn = found.whole.index > found.owed.index &&
-                                found.whole.index <= found.owed.index + found.unproven;
-        End const due = found.damaged && (has_new_floor || looks_torn) ? found.owed : found.whole;
+        End const due = found.damaged && has_new_floor ? found.owed : found.unless_reported;
         bool const has_log =
             due.index <= e.log().last_index() && e.log()[due.index].chain == due.chain;
         require(
@@ -96,15 +100,15 @@ private:
         LogIndex index;
         std::uint64_t chain = 0;
     };
-    /// What was on a disk when its node started.
+    /// A disk at the first start since its node last served, and the damage that any start met.
     struct Found {
         End whole;
-        End owed;  // what a recovery must find in spite of damage
+        End unless_reported;  // a recovery must find this, or report damage
+        End owed;             // it must find this in spite of damage
         HardState state;
         std::uint64_t setbacks = 0;  // of the disk until then
         bool damaged = false;        // some of it may read as something else
         bool awaited = false;        // the node does not serve yet
-        std::uint64_t unproven = 0;  // last frames, which nothing behind proves
     };
 
     static End end_at(const FoldedLog& log, LogIndex index) {

@@ -1,4 +1,5 @@
 // Tests of the log that a node recovers from its disk.
+#include "sim/oracle/disk/proven_frames.h"
 #include "tests/sim/oracle/watched_cluster.h"
 
 #include <fmt/core.h>
@@ -111,6 +112,24 @@ TEST_CASE("R24: a start that was interrupted may have left its damage to the nex
 
         CHECK(cluster.fired_all() == (is_second ? "" : "R24"));
     }
+}
+
+TEST_CASE("B16: an interrupted start may have cut a damaged last group as torn", "[sim]") {
+    std::size_t const operations = GENERATE(range<std::size_t>(0, 24));
+    WatchedCluster cluster{0, 1, 1};
+    cluster.elect(1);
+    cluster.produce(1, "a");
+    cluster.settle();
+    FrameSpan const last = unproven_frames(cluster.truth.files(1, PartitionId{0})).at(0);
+    cluster.disk(1).faults().damage.show(1, last.inode, last.offset, Bytes(4, std::byte{0x77}));
+    cluster.report_damage();
+
+    cluster.restart(1, operations);
+    cluster.restart(1);
+
+    CHECK(cluster.replica(1).raft().log().last_index() == LogIndex{1});
+    CHECK(cluster.truth.hard_state(1, PartitionId{0}).floor == broker::Term{});
+    CHECK_FALSE(cluster.fired("B16"));  // R17 may fire, since no fault has booked the loss
 }
 
 TEST_CASE("B16: a quarantined segment is readable again, but later ones are not", "[sim]") {

@@ -29,7 +29,7 @@ WatchedCluster::WatchedCluster(std::uint32_t clustered, std::uint32_t islands,
     }
 }
 
-void WatchedCluster::boot(std::uint32_t host) {
+void WatchedCluster::boot(std::uint32_t host, std::size_t operations) {
     Machine& machine = this->machine(host);
     broker::Tuning tuning;
     tuning.wal.group_window = Duration{};
@@ -50,17 +50,17 @@ void WatchedCluster::boot(std::uint32_t host) {
         machine.disk->disk.files().replace(*std::exchange(shown_, nullptr));
     }
     REQUIRE(machine.node->boot().has_value());
-    while (machine.disk->pending() > 0) {
+    for (; operations > 0 && machine.disk->pending() > 0; --operations) {
         complete_one(host);
     }
 }
 
-void WatchedCluster::restart(std::uint32_t host) {
+void WatchedCluster::restart(std::uint32_t host, std::size_t operations) {
     stream.on_down(machine(host).name);
     if (machine(host).disk->pending() > 0) {
         (void)machine(host).disk->crash_process();
     }
-    boot(host);
+    boot(host, operations);
 }
 
 void WatchedCluster::step(std::uint32_t host, broker::Event const& event) {

@@ -34,8 +34,9 @@ public:
     void report_damage() { damage_met_ = true; }
     /// The next host that starts sees this older image, as if its recovery had cut the rest.
     void start_with(DiskImage const& shown) { shown_ = &shown; }
-    /// Starts a new incarnation of its node on the present disk.
-    void restart(std::uint32_t host);
+    /// Starts a new incarnation of its node on the present disk, which completes at most this many
+    /// operations of the recovery.
+    void restart(std::uint32_t host, std::size_t operations = SIZE_MAX);
     void step(std::uint32_t host, broker::Event const& event);
     /// Completes the oldest pending disk operation of the host.
     void complete_one(std::uint32_t host);
@@ -92,7 +93,7 @@ private:
     };
 
     Machine& machine(std::uint32_t host) { return *machines_[host - 1]; }
-    void boot(std::uint32_t host);
+    void boot(std::uint32_t host, std::size_t operations = SIZE_MAX);
     bool deliver(std::uint32_t from);
     void depose_others(std::uint32_t host);
 
