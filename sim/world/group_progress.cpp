@@ -11,7 +11,7 @@
 namespace brokersim {
 namespace {
 
-using Members = std::vector<const Member*>;
+using Members = std::vector<Member*>;
 
 std::optional<std::string> why_unstable(const Members& members) {
     for (const Member* const member : members) {
@@ -65,11 +65,27 @@ Duration longest_batch(const MemberConfig& member) {
 
 }  // namespace
 
-bool GroupProgress::is_healthy(const MemberConfig& member) const {
-    Duration const commit = longest_round(setting_) + setting_.network.largest_latency() * 2;
-    return longest_round(setting_) < setting_.config.tuning.groups.commit_timeout &&
-           std::max(member.heartbeat_every, longest_batch(member)) + commit <
-               member.session_timeout;
+bool GroupProgress::is_healthy(std::uint32_t group, std::int64_t rounds_per_commit) const {
+    Duration const stored = longest_round(setting_) * rounds_per_commit;
+    Duration const answered = stored + setting_.network.largest_latency() * 2;
+    return stored < setting_.config.tuning.groups.commit_timeout &&
+           std::ranges::all_of(
+               setting_.config.members,
+               [&](const MemberConfig& member) {
+                   return member.group != group ||
+                          std::max(member.heartbeat_every, longest_batch(member)) + answered <
+                              member.session_timeout;
+               });
+}
+
+/// At most, if one member owns every partition.
+std::int64_t GroupProgress::entries_per_commit() const {
+    constexpr std::uint64_t record_bytes = 256;  // of one offset, generously
+    std::uint64_t const records =
+        partitions_of(subscribed_topics(setting_.topics), setting_.topics).size();
+    std::uint64_t const batches =
+        1 + records * record_bytes / setting_.config.tuning.groups.batch_bytes;
+    return static_cast<std::int64_t>(std::min(records, batches));
 }
 
 Duration GroupProgress::bound() const {
@@ -102,10 +118,7 @@ void GroupProgress::begin(const MemberSet& members) {
     groups_.resize(setting_.config.groups.size());
     for (Member* const member : members.members()) {
         std::uint32_t const group = member->setup().config.group;
-        auto const is_fit = [&](const MemberConfig& other) {
-            return other.group != group || is_healthy(other);
-        };
-        if (!std::ranges::all_of(setting_.config.members, is_fit)) {
+        if (!is_healthy(group, 1)) {
             member->stop();
             continue;
         }
@@ -115,6 +128,28 @@ void GroupProgress::begin(const MemberSet& members) {
         groups_[group].push_back(member);
     }
     std::erase(groups_, Members{});
+}
+
+bool GroupProgress::excuse_long_commits() {
+    std::int64_t const entries = entries_per_commit();
+    bool has_excused = false;
+    for (Members& members : groups_) {
+        std::uint32_t const group = members.front()->setup().config.group;
+        if (is_healthy(group, entries)) {
+            continue;
+        }
+        setting_.trace.line([&] {
+            return fmt::format("-- group {} stops: a commit of {} entries may exceed its timeouts",
+                               setting_.config.groups[group].name, entries);
+        });
+        for (Member* const member : std::exchange(members, {})) {
+            member->stop();
+        }
+        progress_at_ = setting_.now();
+        has_excused = true;
+    }
+    std::erase(groups_, Members{});
+    return has_excused;
 }
 
 std::optional<std::string> GroupProgress::check(const PartitionOffsets& ends,

@@ -31,16 +31,21 @@ public:
     /// that can make progress.
     [[nodiscard]] std::optional<std::string> check(const PartitionOffsets& ends,
                                                    Violations& violations);
+    /// The excuse, once the deadline has passed: a commit of several entries may take a round for
+    /// each. Stops the groups that are unhealthy by that measure, and returns whether there were
+    /// any.
+    [[nodiscard]] bool excuse_long_commits();
     /// The time by which the groups must be done, or get further. Requires a check().
     [[nodiscard]] Time deadline() const { return progress_at_.value() + bound(); }
 
 private:
-    [[nodiscard]] bool is_healthy(const MemberConfig& member) const;
+    [[nodiscard]] bool is_healthy(std::uint32_t group, std::int64_t rounds_per_commit) const;
+    [[nodiscard]] std::int64_t entries_per_commit() const;
     [[nodiscard]] Duration bound() const;
     void note_positions(std::uint32_t group, const Consumer& consumer);
 
     Setting setting_;
-    std::vector<std::vector<const Member*>> groups_;  // the healthy ones
+    std::vector<std::vector<Member*>> groups_;  // the healthy ones
     std::optional<Time> progress_at_;
     /// The highest position so far, by group and partition.
     std::map<std::pair<std::uint32_t, std::uint32_t>, std::int64_t> furthest_;

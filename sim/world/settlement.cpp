@@ -116,6 +116,9 @@ bool Settlement::check() {
     if (now >= deadline_ && standstill_.excuse_deadlocks()) {
         deadline_ = new_deadline();
     }
+    if (now >= deadline_ && why->id == "G4" && groups_.excuse_long_commits()) {
+        deadline_ = new_deadline();
+    }
     if (now >= deadline_) {
         stuck_ = why;
         stuck_->event = setting_.scheduler.events();
