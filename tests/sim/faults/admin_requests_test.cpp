@@ -37,7 +37,12 @@ TEST_CASE("admin: every kind of request reaches every broker, and is judged", "[
                                  1);
 
     CHECK(run.verdict == RunVerdict::pass);
-    CHECK(run.checks.of(Rule::r31) >= 2 * 4 * 20);  // when it is read, and when it ends
+    // R31 checks three conditions of an answered request, and two of one that ends its connection.
+    bool const may_close = word == "too_long" || word == "other_version" || word == "unknown_api" ||
+                           word == "malformed";
+    constexpr std::uint64_t requests = std::uint64_t{4} * 20;
+    CHECK(run.checks.of(Rule::r31) >= requests * (may_close ? 2 : 3));
+    CHECK(run.checks.of(Rule::r31) <= requests * 3);
     CHECK(run.probe(broker::Probe::reassignment_asked) == 0);
 }
 
