@@ -54,7 +54,7 @@ public:
     const DecodedResponse& on_response(std::uint32_t node, const broker::Node& broker,
                                        const RequestTag& request, ByteSpan payload);
     void on_down(std::uint32_t node);
-    /// For the events that need no decoding; event_stream.cpp lists them.
+    /// Publishes an event that needs no decoding; event_stream.cpp lists them.
     template <class Event>
     void publish(const Event& event);
 

@@ -293,7 +293,7 @@ struct PartAnswered : AtPartition {
         bool const has_led = replica != nullptr && replica->leads() && !model.has_ended;
         return has_led && request.arrival_epoch == epoch ? replica : nullptr;
     }
-    // What clients had been told before the request was made.
+    // Clients had been told these values before the request was made.
     [[nodiscard]] Told shown() const {
         return model.kept({request.watermark_floor, request.floor_epoch});
     }

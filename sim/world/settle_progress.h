@@ -33,7 +33,7 @@ private:
         confirmed,
         chunks
     };
-    /// With a host, a partition, and a number that tells the attempts apart.
+    /// A measure, a host, a partition, and a number that tells the attempts apart.
     using Key = std::tuple<Measure, std::uint32_t, std::uint32_t, std::uint64_t>;
     /// A host at first sight.
     struct Start {

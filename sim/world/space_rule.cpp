@@ -12,7 +12,7 @@ namespace {
 
 using broker::wal::ParsedName;
 
-/// Of one partition.
+/// The files of one partition on one disk, counted by kind.
 struct FileCounts {
     std::uint64_t segments = 0;
     std::uint64_t replaced = 0;   // segments before the last one that the snapshot reaches

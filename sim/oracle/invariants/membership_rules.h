@@ -22,7 +22,7 @@ public:
         if (!e.is_own || e.log().changed_at() != index || was_forced(e.model, next)) {
             return;
         }
-        // By the leader's own word, which R7 checks in the same step.
+        // The rule trusts the leader's commit index, which R7 checks in the same step.
         LogIndex const earlier = e.log().changed_at(index.previous());
         require("R21.uncommitted", earlier <= e.raft().commit(), e.node,
                 "changes the members of {} at index {} before the change at {} is committed",

@@ -122,8 +122,8 @@ private:
             e.epoch, answer.leader_epoch, answer.offset, e.model.name, appended_in);
     }
 
-    /// By the committed log up to `commit`, if the records begin at `start`. Nothing if there is a
-    /// batch of unknown timestamps on the way to it.
+    /// Looks the answer up in the committed log up to `commit`, whose records begin at `start`.
+    /// Returns nothing if a batch of unknown timestamps lies on the way to it.
     std::optional<Answer> right_answer(const PartAnswered& e, LogIndex commit, std::int64_t start) {
         const InfoLog& committed = e.model.committed;
         std::int64_t const asked_ms = e.request.timestamp_ms;

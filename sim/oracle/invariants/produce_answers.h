@@ -68,7 +68,7 @@ private:
         if (e.model.has_ended) {
             return;  // while the answer waited; the files are gone
         }
-        // By the disks, even if the entry is committed: an ack promises a durable majority.
+        // The disks decide, even if the entry is committed: an ack promises a durable majority.
         LogIndex const index = e.log().index_of(offset, committed);
         if (!is_on_quorum(e, index)) {
             const std::vector<broker::Member>& voters = e.log().members(index).voters;

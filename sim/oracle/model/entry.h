@@ -18,7 +18,7 @@ struct EntryInfo {
     std::int64_t end_offset = 0;  // so far: the Kafka offset behind the last record
     std::int64_t clock_ms = 0;    // so far: the marks of the producer clock
     std::int64_t log_start = 0;   // so far: the first offset that no entry has deleted
-    // Of a batch:
+    // These fields describe a batch.
     std::int64_t latest_ms = 0;  // its largest timestamp
     std::int64_t producer = -1;  // -1: not idempotent
     std::uint32_t batch_crc = 0;

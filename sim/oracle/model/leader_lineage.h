@@ -17,7 +17,7 @@
 
 namespace brokersim {
 
-/// Of one partition. log: that of the leader.
+/// Tracks the leaders of one partition. `log` is always the leader's log.
 class LeaderLineage {
 public:
     void on_elected(Term term, const InfoLog& log, bool after_legal_loss);

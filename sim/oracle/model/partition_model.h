@@ -89,7 +89,7 @@ public:
     /// That history up to `last`, for DiskTruth.
     [[nodiscard]] FoldedLog links_of(LogIndex last, Term term);
 
-    // What a replica reports.
+    // These functions apply a replica's reports.
 
     /// Returns the last committed entry that the new leader must hold; 0: none.
     LogIndex elect(std::uint32_t node, Term term);
@@ -114,7 +114,7 @@ public:
     void forget(std::uint32_t node);
     void let_go_on() { goes_on = has_ended; }
 
-    // What a leader of this epoch tells a client.
+    // These functions record a leader's answers to clients, with its epoch.
 
     /// Returns the offset behind the batch; nothing if the committed log lacks it.
     std::optional<std::int64_t> acknowledge(Told batch, std::uint32_t batch_crc);
