@@ -59,6 +59,14 @@ std::optional<std::string> why_unread(const Members& members, std::uint32_t part
     return std::nullopt;
 }
 
+bool has_failed_to_commit(const Members& members, Time since) {
+    return std::ranges::any_of(members, [&](const Member* member) {
+        return std::ranges::any_of(member->processes(), [&](const auto& process) {
+            return process->offsets().unknown_outcome_at() > since;
+        });
+    });
+}
+
 Duration longest_batch(const MemberConfig& member) {
     return Duration{member.handling_time.largest()} * member.poll_records;
 }
@@ -132,10 +140,11 @@ void GroupProgress::begin(const MemberSet& members) {
 
 bool GroupProgress::excuse_long_commits() {
     std::int64_t const entries = entries_per_commit();
+    Time const stuck_since = progress_at_.value();
     bool has_excused = false;
     for (Members& members : groups_) {
         std::uint32_t const group = members.front()->setup().config.group;
-        if (is_healthy(group, entries)) {
+        if (is_healthy(group, entries) || !has_failed_to_commit(members, stuck_since)) {
             continue;
         }
         setting_.trace.line([&] {

@@ -32,8 +32,8 @@ public:
     [[nodiscard]] std::optional<std::string> check(const PartitionOffsets& ends,
                                                    Violations& violations);
     /// The excuse, once the deadline has passed: a commit of several entries may take a round for
-    /// each. Stops the groups that are unhealthy by that measure, and returns whether there were
-    /// any.
+    /// each. Stops the groups that are unhealthy by that measure and whose commits have timed out
+    /// since the last progress. Returns whether there were any.
     [[nodiscard]] bool excuse_long_commits();
     /// The time by which the groups must be done, or get further. Requires a check().
     [[nodiscard]] Time deadline() const { return progress_at_.value() + bound(); }

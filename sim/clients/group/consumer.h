@@ -53,6 +53,7 @@ public:
     [[nodiscard]] const Membership& membership() const { return membership_; }
     [[nodiscard]] const Application& application() const { return application_; }
     [[nodiscard]] const Fetcher& fetcher() const { return fetcher_; }
+    [[nodiscard]] const MemberOffsets& offsets() const { return offsets_; }
 
 private:
     void exit(reports::OpType type);

@@ -138,6 +138,9 @@ void MemberOffsets::on_commit(const PartitionOffsets& offsets, std::int32_t gene
                               std::optional<KafkaError> error) {
     is_commit_in_flight_ = false;
     context_.history.commit(commit_outcome(error), offsets, generation);
+    if (commit_outcome(error) == OpType::info) {
+        unknown_outcome_at_ = context_.now();
+    }
     if (error != KafkaError::none) {
         retry_at_ = context_.now() + context_.link.backoff();
         if (error && !context_.link.handle_passing(*error)) {

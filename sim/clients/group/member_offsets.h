@@ -48,6 +48,8 @@ public:
     /// Commits the stored offsets, and retries after passing errors for a session timeout.
     void commit();
     [[nodiscard]] bool is_committing() const { return commit_until_ || is_commit_in_flight_; }
+    /// When a commit last ended with an unknown outcome, such as a timeout.
+    [[nodiscard]] std::optional<Time> unknown_outcome_at() const { return unknown_outcome_at_; }
 
 private:
     [[nodiscard]] bool may_commit() const;
@@ -69,6 +71,7 @@ private:
     PartitionOffsets committed_;  // as far as this consumer knows
     std::optional<Time> commit_until_;
     bool is_commit_in_flight_ = false;
+    std::optional<Time> unknown_outcome_at_;
     std::uint64_t commits_ = 0;
     Time retry_at_;
 };
