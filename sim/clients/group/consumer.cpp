@@ -2,6 +2,7 @@
 #include "sim/clients/group/consumer.h"
 
 #include "broker_core/base/hash.h"
+#include "sim/clients/group/assignors.h"
 
 #include <fmt/core.h>
 
