@@ -89,7 +89,6 @@ void Coordinator::erase(std::string_view group) {
 }
 
 void Coordinator::resume(Time now) {
-    generations_.begin_term();
     for (auto& stored : generations_.generations()) {
         change(now, stored.first, [&](Group& found, const Step& step) {
             found.resume(step, std::move(stored.second));

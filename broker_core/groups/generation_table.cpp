@@ -4,14 +4,13 @@
 #include "broker_core/groups/offset_table.h"
 #include "broker_core/groups/record_fields.h"
 
-#include <algorithm>
 #include <utility>
 
 namespace broker::groups {
 namespace {
 
 constexpr std::int16_t generation_key_version = 2;
-constexpr std::int16_t generation_value_version = 1;
+constexpr std::int16_t version_without_instances = 1;
 constexpr std::int16_t version_with_instances = 3;
 constexpr std::int64_t nanoseconds_per_ms = 1'000'000;
 
@@ -26,24 +25,18 @@ Bytes encode(const Group& group, Detail detail) {
         }
     }
     bool const is_assigned = detail == Detail::assignments;
-    bool const has_instances =
-        std::ranges::any_of(members, [](const Member* each) { return each->instance.has_value(); });
     using Text = std::optional<std::string_view>;
     Bytes value;
-    append_be(value, has_instances ? version_with_instances : generation_value_version);
+    append_be(value, version_with_instances);
     append_string(value, group.protocol_type());
     append_be(value, group.generation());
     append_nullable_string(value, members.empty() ? Text{} : Text{group.protocol()});
     append_nullable_string(value, is_assigned ? Text{group.leader()} : Text{});
-    if (has_instances) {
-        append_be(value, std::int64_t{-1});  // the time of the last change of state: unknown
-    }
+    append_be(value, std::int64_t{-1});  // the time of the last change of state: unknown
     append_be(value, static_cast<std::int32_t>(members.size()));
     for (const Member* const member : members) {
         append_string(value, member->id);
-        if (has_instances) {
-            append_nullable_string(value, member->instance);
-        }
+        append_nullable_string(value, member->instance);
         append_string(value, member->client);
         append_string(value, member->host);
         for (Duration const timeout : {member->rebalance_timeout, member->session_timeout}) {
@@ -78,7 +71,7 @@ Member read_member(ByteReader& value, std::int16_t version, const std::string& p
 std::optional<Generation> decode(ByteSpan bytes) {
     ByteReader value{bytes};
     auto const version = value.be<std::int16_t>();
-    if (version != generation_value_version && version != version_with_instances) {
+    if (version != version_without_instances && version != version_with_instances) {
         return std::nullopt;
     }
     Generation generation;
@@ -109,7 +102,7 @@ void GenerationTable::replace(const std::string& group, std::optional<ByteSpan> 
     }
 }
 
-void GenerationTable::load(partition::RecordBatchView batch, Term term) {
+void GenerationTable::load(partition::RecordBatchView batch) {
     partition::RecordReader reader{batch};
     for (partition::Record record; reader.next(record);) {
         ByteReader key{record.key.value_or(ByteSpan{})};
@@ -118,18 +111,7 @@ void GenerationTable::load(partition::RecordBatchView batch, Term term) {
         }
         if (std::string const group = read_string(key); key.ok()) {
             replace(group, record.value);
-            last_term_ = term;
         }
-    }
-    if (term != last_term_) {
-        values_.clear();
-        size_bytes_ = 0;
-    }
-}
-
-void GenerationTable::begin_term() {
-    if (!values_.empty()) {
-        changed_.insert(values_.begin()->first);
     }
 }
 

@@ -2,16 +2,15 @@
 // resumes it, so that consumers keep their partitions and no number is used twice.
 //
 //   key    := int16 2, STRING group
-//   value  := int16 version, STRING protocol type, int32 generation, STRING protocol, STRING
-//   leader,
-//             in version 3 int64 -1, int32 count, member...; a null value: the group is gone
-//   member := STRING id, in version 3 STRING instance or null, STRING client, STRING host,
+//   value  := int16 3, STRING protocol type, int32 generation, STRING protocol, STRING leader,
+//             int64 -1, int32 count, member...; a null value: the group is gone
+//   member := STRING id, STRING instance or null, STRING client, STRING host,
 //             int32 rebalance timeout in ms, int32 session timeout in ms, BYTES subscription,
 //             BYTES assignment
 //
 // This is the format of Kafka (GroupMetadataKey, GroupMetadataValue). BYTES have an int32 length.
 // A null leader marks a generation without an assignment, whose members must join again.
-// Only groups with static members take version 3: earlier releases resume nothing but version 1.
+// Earlier releases also stored version 1, which lacks the -1 and the instances.
 #pragma once
 
 #include "broker_core/groups/group.h"
@@ -30,13 +29,8 @@ class GenerationTable {
 public:
     explicit GenerationTable(std::uint64_t value_max_bytes) : value_max_bytes_{value_max_bytes} {}
 
-    /// Applies a batch that the coordinator of `term` has appended. One that knows generations
-    /// begins its term with one of them; else it is an older broker, whose groups have moved on
-    /// without a record, so the table forgets them all.
-    void load(partition::RecordBatchView batch, Term term);
-    /// Counts one group as changed, so that load() does not take this term for that of an older
-    /// broker.
-    void begin_term();
+    /// Applies the generations in one batch of the log.
+    void load(partition::RecordBatchView batch);
     /// By group; those that are malformed are left out.
     [[nodiscard]] std::map<std::string, Generation> generations() const;
 
@@ -60,7 +54,6 @@ private:
     std::map<std::string, Bytes> values_;
     std::set<std::string> changed_;
     std::uint64_t size_bytes_ = 0;
-    Term last_term_;  // of the last generation that was loaded
 };
 
 }  // namespace broker::groups

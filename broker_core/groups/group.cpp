@@ -59,10 +59,6 @@ void Group::join(const Step& step, JoinRequest request, std::optional<NewId> new
         // wants to assign the partitions again.
         generation_goes_on = member->protocols == request.protocols &&
                              (state_ == GroupState::completing || member->id != leader_);
-        if (request.instance && !member->instance) {
-            member->instance = request.instance;
-            record_ = Record::changed;
-        }
         member->update(std::move(request));
     } else if (member != nullptr) {
         generation_goes_on = replace(step, *member, std::move(request), std::move(new_id->id));

@@ -71,12 +71,7 @@ Member* Roster::find_instance(std::string_view instance) {
 }
 
 KafkaError Roster::identify(const Sender& sender, Member*& found) {
-    found = sender.instance ? find_instance(*sender.instance) : nullptr;
-    if (found == nullptr) {
-        // A coordinator of an earlier release was not told the instance of a member that it took.
-        Member* const named = find(sender.member);
-        found = named != nullptr && !(named->instance && sender.instance) ? named : nullptr;
-    }
+    found = sender.instance ? find_instance(*sender.instance) : find(sender.member);
     return found == nullptr             ? KafkaError::unknown_member_id
            : found->id != sender.member ? KafkaError::fenced_instance_id
                                         : KafkaError::none;

@@ -23,7 +23,7 @@ void check_rewrite(std::uint32_t node, const groups::Coordinator& coordinator,
             return;
         }
         offsets.apply(broker::partition::RecordBatchView{entry.payload});
-        generations.load(broker::partition::RecordBatchView{entry.payload}, entry.term);
+        generations.load(broker::partition::RecordBatchView{entry.payload});
     }
     auto const report = [&](const std::string& group, const char* what) {
         violations.add("G3.dropped", node, [&] {

@@ -60,7 +60,7 @@ struct Bench {
     void resume(const std::vector<Bytes>& written) {
         log = written;
         for (const Bytes& batch : log) {
-            coordinator.generations().load(partition::RecordBatchView{batch}, Term{1});
+            coordinator.generations().load(partition::RecordBatchView{batch});
         }
         coordinator.resume(now);
     }

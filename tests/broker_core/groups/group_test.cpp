@@ -108,22 +108,6 @@ TEST_CASE("groups: a resumed group asks its members for their other protocols", 
     CHECK(next.joined().at(0).protocol == "roundrobin");
 }
 
-TEST_CASE("groups: no generation outlives the commits of a broker that stores none", "[groups]") {
-    Bench bench;
-    bench.form(1);
-    Bytes const generation = bench.log.back();
-    OffsetBatches batches;
-    batches.commit("g", {"orders", 0}, {});
-    Bytes const commit = batches.take().at(0);
-    GenerationTable table{UINT64_MAX};
-
-    table.load(partition::RecordBatchView{generation}, Term{1});
-    table.load(partition::RecordBatchView{commit}, Term{1});
-    CHECK(table.generations().size() == 1);
-    table.load(partition::RecordBatchView{commit}, Term{2});
-    CHECK(table.generations().empty());
-}
-
 TEST_CASE("groups: a member id holds only whole characters of a long name", "[groups]") {
     Bench bench;
     std::string name;

@@ -191,35 +191,4 @@ TEST_CASE("static members: an administrator removes one by its instance", "[grou
     CHECK(bench.heartbeat(old[0]) == KafkaError::rebalance_in_progress);
 }
 
-TEST_CASE("static members: one that an earlier release took as dynamic stays", "[groups]") {
-    Bench bench;
-    JoinAnswer const old = bench.form(2).at(1);
-    Sender const sender{old.member, old.generation, "b"};
-    CHECK(bench.coordinator.heartbeat(bench.now, "g", sender) == KafkaError::none);
-
-    join_as(bench, "b", old.member, Bytes{std::byte{1}});
-
-    CHECK(bench.joined().at(0).generation == old.generation);
-    Bench next{{}, 8};
-    next.resume(bench.log);
-    CHECK(next.group().members().at(1).instance == "b");
-    CHECK(next.coordinator.heartbeat(next.now, "g", {old.member, old.generation, "c"}) ==
-          KafkaError::unknown_member_id);
-}
-
-TEST_CASE("static members: only their groups are stored in version 3", "[groups]") {
-    auto const version_in = [](const Bench& bench) {
-        partition::RecordReader reader{partition::RecordBatchView{bench.log.back()}};
-        partition::Record record;
-        REQUIRE(reader.next(record));
-        return ByteReader{record.value.value()}.be<std::int16_t>();
-    };
-    Bench dynamic;
-    dynamic.form(1);
-    CHECK(version_in(dynamic) == 1);
-    Bench bench;
-    form_static(bench);
-    CHECK(version_in(bench) == 3);
-}
-
 }  // namespace broker::groups
