@@ -18,6 +18,9 @@ constexpr std::string_view only_groups = "this broker coordinates consumer group
 constexpr std::string_view lacks_transactions =
     "this broker has no transactions: remove transactional.id";
 
+/// Administrators repeat ListGroups at the same broker after this error.
+const protocol::ListGroupsResponse cannot_list{.error = KafkaError::coordinator_not_available};
+
 constexpr std::size_t metadata_max_bytes = 4096;  // Kafka's offset.metadata.max.bytes
 
 Duration milliseconds(std::int32_t count) {
@@ -40,23 +43,13 @@ std::string_view name_of(groups::GroupState state) {
 
 }  // namespace
 
-void GroupRequests::on_api_versions(ConnectionId connection,
-                                    const protocol::ApiVersionsRequest& client) {
-    // Its bindings give their own names, such as node-rdkafka and confluent-kafka-python.
-    std::string_view const name = client.client_software_name;
-    if (env_.offsets_partition &&
-        (name.find("rdkafka") != std::string_view::npos || name.starts_with("confluent-kafka"))) {
-        of_librdkafka_.insert(connection);
-    }
+KafkaError GroupRequests::error_for_members(std::string_view group) const {
+    return group.empty() ? KafkaError::invalid_group_id : log_.error();
 }
 
 void GroupRequests::on_find_coordinator(Instant now, const ClientRequest& request,
                                         const protocol::FindCoordinatorRequest& find) {
     protocol::FindCoordinatorResponse response;
-    BrokerId const leader =
-        env_.offsets_partition
-            ? leaders_.leadership_of(*env_.offsets_partition, now.monotonic).leader
-            : BrokerId{};
     if (find.key_type == protocol::coordinator_of_transactions) {
         // librdkafka repeats the request forever after any error but one of authorization.
         response.error = KafkaError::transactional_id_authorization_failed;
@@ -70,7 +63,7 @@ void GroupRequests::on_find_coordinator(Instant now, const ClientRequest& reques
         response.error = KafkaError::invalid_request;
         response.error_message = lacks_topic;
         env_.probes.reached(Probe::groups_missed);
-    } else if (leader == BrokerId{}) {
+    } else if (BrokerId const leader = coordinator_at(now.monotonic); leader == BrokerId{}) {
         response.error = KafkaError::coordinator_not_available;
     } else {
         const Address& address = env_.config.brokers[leader.value() - 1];
@@ -83,7 +76,7 @@ void GroupRequests::on_find_coordinator(Instant now, const ClientRequest& reques
 
 void GroupRequests::on_join_group(Instant now, const ClientRequest& request,
                                   const protocol::JoinGroupRequest& join) {
-    if (KafkaError const error = log_.error(); error != KafkaError::none) {
+    if (KafkaError const error = error_for_members(join.group); error != KafkaError::none) {
         protocol::JoinGroupResponse response;
         response.error = error;
         response.member = join.member;
@@ -113,9 +106,12 @@ void GroupRequests::on_join_group(Instant now, const ClientRequest& request,
 
 void GroupRequests::on_sync_group(Instant now, const ClientRequest& request,
                                   const protocol::SyncGroupRequest& sync) {
-    if (KafkaError const error = log_.error(); error != KafkaError::none) {
+    if (KafkaError const error = error_for_members(sync.group); error != KafkaError::none) {
+        // Clients raise an exception if this answer or a heartbeat's says that the broker loads.
         protocol::SyncGroupResponse response;
-        response.error = error;
+        response.error = error == KafkaError::coordinator_load_in_progress
+                             ? KafkaError::rebalance_in_progress
+                             : error;
         connections_.respond(request, response);
         return;
     }
@@ -133,11 +129,12 @@ void GroupRequests::on_sync_group(Instant now, const ClientRequest& request,
 void GroupRequests::on_heartbeat(Instant now, const ClientRequest& request,
                                  const protocol::HeartbeatRequest& heartbeat) {
     protocol::HeartbeatResponse response;
-    response.error = log_.error();
-    if (response.error == KafkaError::none) {
+    response.error = error_for_members(heartbeat.group);
+    if (response.error == KafkaError::coordinator_load_in_progress) {
+        response.error = KafkaError::none;  // the session begins when the log is loaded
+    } else if (response.error == KafkaError::none) {
         response.error = log_.coordinator().heartbeat(
             now.monotonic, heartbeat.group,
-
             {heartbeat.member, heartbeat.generation, heartbeat.instance});
     }
     connections_.respond(request, response);
@@ -146,7 +143,7 @@ void GroupRequests::on_heartbeat(Instant now, const ClientRequest& request,
 void GroupRequests::on_leave_group(Instant now, const ClientRequest& request,
                                    const protocol::LeaveGroupRequest& leave) {
     protocol::LeaveGroupResponse response;
-    response.error = log_.error();
+    response.error = error_for_members(leave.group);
     if (response.error != KafkaError::none) {
         connections_.respond(request, response);
         return;
@@ -231,68 +228,21 @@ void GroupRequests::on_offset_commit(Instant now, const ClientRequest& request,
 
 void GroupRequests::on_offset_fetch(Instant now, const ClientRequest& request,
                                     const protocol::OffsetFetchRequest& /*fetch*/) {
-    OffsetFetch read{open_slot(request), Bytes{request.body.begin(), request.body.end()},
-                     request.header.api_version};
-    // A leader that was replaced without noticing would return offsets that others have passed.
-    if (log_.error() == KafkaError::none) {
-        read.proof = replicas_.confirm_leadership(now.monotonic, *env_.offsets_partition);
-    }
-    if (read.proof || !serve_offset_fetch(read)) {
-        parked_.push_back(std::move(read));
-    }
+    begin_read(now.monotonic, request, &GroupRequests::answer_offset_fetch);
 }
 
-void GroupRequests::serve_parked() {
-    std::erase_if(parked_, [&](const OffsetFetch& read) {
-        return (!read.proof || !env_.running()) && serve_offset_fetch(read);
-    });
-}
-
-void GroupRequests::on_proofs(const std::vector<raft::ReadReady>& proofs) {
-    for (const raft::ReadReady& proof : proofs) {
-        for (OffsetFetch& read : parked_) {
-            if (read.proof == proof.id) {
-                read.proof.reset();
-                read.lost = proof.lost;
-            }
-        }
-    }
-    serve_parked();
-}
-
-void GroupRequests::on_replica_removed() {
-    for (OffsetFetch& read : parked_) {
-        read.proof.reset();
-        read.lost = true;
-    }
-    serve_parked();
-}
-
-void GroupRequests::forget(ConnectionId connection) {
-    of_librdkafka_.erase(connection);
-    hung_up_.erase(connection);
-    std::erase_if(parked_,
-                  [=](const OffsetFetch& each) { return each.caller.connection == connection; });
-}
-
-bool GroupRequests::serve_offset_fetch(const OffsetFetch& read) {
-    // Kafka handles the requests of a connection one after another, so a client that sends a fetch
-    // right behind its commit reads that commit.
-    if (env_.running() && log_.is_behind(read.caller)) {
-        return false;
+void GroupRequests::answer_offset_fetch(const Read& read, KafkaError error) {
+    // After NOT_COORDINATOR librdkafka never asks for these offsets again, and reads nothing. After
+    // a closed connection every client looks for the coordinator.
+    if (error == KafkaError::not_coordinator) {
+        env_.probes.reached(Probe::offset_fetch_hung_up);
+        hung_up_.insert(read.caller.connection);
+        return;
     }
     protocol::OffsetFetchRequest const fetch =
         *protocol::decode_offset_fetch_request(read.request, read.version);
     protocol::OffsetFetchResponse response;
-    response.error = read.lost ? KafkaError::not_coordinator : log_.error();
-    // After NOT_COORDINATOR librdkafka never asks for these offsets again, and reads nothing. After
-    // a closed connection it looks for the coordinator and repeats the request.
-    if (response.error == KafkaError::not_coordinator &&
-        of_librdkafka_.contains(read.caller.connection)) {
-        env_.probes.reached(Probe::offset_fetch_hung_up);
-        hung_up_.insert(read.caller.connection);
-        return true;
-    }
+    response.error = error;
     const groups::OffsetTable::OfGroup* const offsets =
         response.error == KafkaError::none ? log_.coordinator().offsets().find(fetch.group)
                                            : nullptr;
@@ -336,34 +286,126 @@ bool GroupRequests::serve_offset_fetch(const OffsetFetch& read) {
         }
     }
     connections_.respond(read.caller.connection, read.caller.slot, response);
+}
+
+// ---------------------------------------------------------------------------------------------
+// Requests that wait
+
+void GroupRequests::begin_read(Time now, const ClientRequest& request, Read::Answer answer) {
+    Read read{open_slot(request), Bytes{request.body.begin(), request.body.end()},
+              request.header.api_version, answer};
+    if (log_.error() != KafkaError::none) {
+        (this->*answer)(read, log_.error());
+        return;
+    }
+    // A leader that was replaced without noticing would return a state that others have passed.
+    read.proof = replicas_.confirm_leadership(now, *env_.offsets_partition);
+    parked_.push_back(std::move(read));
+}
+
+bool GroupRequests::serve(const Read& read) {
+    // Kafka handles the requests of a connection one after another, so a client that sends a fetch
+    // right behind its commit reads that commit.
+    if (env_.running() && (read.proof || log_.is_behind(read.caller))) {
+        return false;
+    }
+    (this->*read.answer)(read,
+                         read.lost || read.proof ? KafkaError::not_coordinator : log_.error());
     return true;
+}
+
+void GroupRequests::serve_parked(Time now) {
+    std::erase_if(parked_, [&](const Read& read) { return serve(read); });
+    std::erase_if(listings_, [&](const Listing& listing) {
+        bool const has_failed =
+            now >= listing.until || !env_.running() || coordinator_at(now) != listing.coordinator;
+        if (has_failed) {
+            connections_.respond(listing.caller.connection, listing.caller.slot, cannot_list);
+        }
+        return has_failed;
+    });
+}
+
+void GroupRequests::on_heard_from(BrokerId broker) {
+    std::erase_if(listings_, [&](const Listing& listing) {
+        if (listing.coordinator == broker) {
+            connections_.respond(listing.caller.connection, listing.caller.slot,
+                                 protocol::ListGroupsResponse{});
+        }
+        return listing.coordinator == broker;
+    });
+}
+
+void GroupRequests::on_proofs(const std::vector<raft::ReadReady>& proofs) {
+    for (const raft::ReadReady& proof : proofs) {
+        for (Read& read : parked_) {
+            if (read.proof == proof.id) {
+                read.proof.reset();
+                read.lost = proof.lost;
+            }
+        }
+    }
+}
+
+void GroupRequests::on_replica_removed(PartitionId partition) {
+    if (partition != env_.offsets_partition) {
+        return;
+    }
+    for (Read& read : parked_) {
+        read.proof.reset();
+        read.lost = true;
+    }
+}
+
+void GroupRequests::forget(ConnectionId connection) {
+    auto const is_its = [=](const auto& each) { return each.caller.connection == connection; };
+    hung_up_.erase(connection);
+    std::erase_if(parked_, is_its);
+    std::erase_if(listings_, is_its);
 }
 
 // ---------------------------------------------------------------------------------------------
 // Administration
 
-void GroupRequests::on_list_groups(Instant /*now*/, const ClientRequest& request,
+void GroupRequests::on_list_groups(Instant now, const ClientRequest& request,
                                    const protocol::ListGroupsRequest& /*list*/) {
-    // Administrators ask every broker, so one that coordinates no group has none to list.
+    if (!env_.offsets_partition) {
+        connections_.respond(request, protocol::ListGroupsResponse{});
+    } else if (log_.error() != KafkaError::not_coordinator) {
+        begin_read(now.monotonic, request, &GroupRequests::answer_list_groups);
+    } else if (BrokerId const other = coordinator_at(now.monotonic); other != BrokerId{}) {
+        // A leader sends at least its notices to every broker.
+        Duration const silence = env_.tuning.raft.election_timeout * (notice_every + 1);
+        listings_.push_back({open_slot(request), other, now.monotonic + silence});
+    } else {
+        connections_.respond(request, cannot_list);
+    }
+}
+
+void GroupRequests::answer_list_groups(const Read& read, KafkaError error) {
     protocol::ListGroupsResponse response;
-    KafkaError const error = log_.error();
-    if (error == KafkaError::coordinator_load_in_progress) {
-        response.error = error;
-    } else if (error == KafkaError::none) {
+    response.error = error == KafkaError::not_coordinator ? cannot_list.error : error;
+    if (error == KafkaError::none) {
         for (const auto& [name, group] : log_.coordinator().groups()) {
             response.groups.push_back(protocol::ListedGroup{name, group.protocol_type()});
         }
         for (const auto& [name, offsets] : log_.coordinator().offsets().groups()) {
             if (log_.coordinator().find(name) == nullptr) {
-                response.groups.push_back(protocol::ListedGroup{name, "consumer"});
+                response.groups.push_back(protocol::ListedGroup{name});
             }
         }
     }
-    connections_.respond(request, response);
+    connections_.respond(read.caller.connection, read.caller.slot, response);
 }
 
-void GroupRequests::on_describe_groups(Instant /*now*/, const ClientRequest& request,
-                                       const protocol::DescribeGroupsRequest& describe) {
+void GroupRequests::on_describe_groups(Instant now, const ClientRequest& request,
+                                       const protocol::DescribeGroupsRequest& /*describe*/) {
+    begin_read(now.monotonic, request, &GroupRequests::answer_describe_groups);
+}
+
+void GroupRequests::answer_describe_groups(const Read& read, KafkaError error) {
+    protocol::DescribeGroupsRequest const describe =
+        *protocol::decode_describe_groups_request(read.request, read.version);
     protocol::DescribeGroupsResponse response;
     std::set<std::string_view> answered;  // a request must not multiply the members
     for (std::string_view const name : describe.groups) {
@@ -372,15 +414,13 @@ void GroupRequests::on_describe_groups(Instant /*now*/, const ClientRequest& req
         }
         protocol::DescribedGroup& described = response.groups.add();
         described.group = name;
-        described.error = log_.error();
-        if (described.error != KafkaError::none) {
+        described.error = error;
+        if (error != KafkaError::none) {
             continue;
         }
         const groups::Group* const group = log_.coordinator().find(name);
         if (group == nullptr) {
-            bool const has_offsets = log_.coordinator().offsets().find(name) != nullptr;
-            described.state = has_offsets ? "Empty" : "Dead";
-            described.protocol_type = has_offsets ? "consumer" : "";
+            described.state = log_.coordinator().offsets().find(name) != nullptr ? "Empty" : "Dead";
             continue;
         }
         described.state = name_of(group->state());
@@ -396,7 +436,7 @@ void GroupRequests::on_describe_groups(Instant /*now*/, const ClientRequest& req
             each.metadata = groups::metadata_for(member.protocols, group->protocol());
         }
     }
-    connections_.respond(request, response);
+    connections_.respond(read.caller.connection, read.caller.slot, response);
 }
 
 void GroupRequests::on_delete_groups(Instant now, const ClientRequest& request,

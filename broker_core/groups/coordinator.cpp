@@ -105,11 +105,9 @@ void Coordinator::join(Time now, std::string_view group, JoinRequest request,
                        const Caller& caller) {
     bool const lasts =
         request.session_timeout > Duration{} && request.session_timeout <= longest_session;
-    KafkaError const error = group.empty() ? KafkaError::invalid_group_id
-                             : !lasts      ? KafkaError::invalid_session_timeout
-                                           : KafkaError::none;
-    if (error != KafkaError::none) {
-        answers_.joins.push_back(JoinAnswer{caller, error, std::move(request.member)});
+    if (!lasts) {
+        answers_.joins.push_back(
+            JoinAnswer{caller, KafkaError::invalid_session_timeout, std::move(request.member)});
         return;
     }
     std::optional<NewId> new_id;
@@ -160,6 +158,9 @@ KafkaError Coordinator::leave(Time now, std::string_view group, const Sender& se
 }
 
 KafkaError Coordinator::may_commit(Time now, std::string_view group, const Sender& sender) {
+    if (sender.generation >= 0 && find(group) == nullptr && offsets_.find(group) == nullptr) {
+        return KafkaError::illegal_generation;  // as Kafka 3 answers for an unknown group
+    }
     KafkaError error{};
     change(now, group,
            [&](Group& found, const Step& step) { error = found.may_commit(step, sender); });

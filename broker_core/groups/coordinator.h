@@ -29,7 +29,7 @@ public:
     /// Resumes the groups that generations() has loaded. Must precede every request.
     void resume(Time now);
 
-    /// Errors: invalid_group_id, invalid_session_timeout, member_id_required; those of Group.
+    /// Errors: invalid_session_timeout, member_id_required; those of Group.
     void join(Time now, std::string_view group, JoinRequest request, const Caller& caller);
     void sync(Time now, std::string_view group, const Sender& sender,
               std::vector<Assignment> assignments, const Caller& caller);

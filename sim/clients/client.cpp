@@ -15,10 +15,10 @@ namespace protocol = broker::protocol;
 
 namespace {
 
-Bytes versions_request(const RequestTag& tag, std::string_view software) {
+Bytes versions_request(const RequestTag& tag) {
     Bytes frame;
     protocol::append_request(frame, {tag.version, tag.correlation_id, std::nullopt},
-                             protocol::ApiVersionsRequest{.client_software_name = software,
+                             protocol::ApiVersionsRequest{.client_software_name = "brokersim",
                                                           .client_software_version = "1"});
     return frame;
 }
@@ -137,7 +137,7 @@ void Client::on_connected(std::uint32_t connection) {
     tag.correlation_id = next_correlation();
     tag.version = config_.versions.api_versions;
     link->requests.push_back(Request{tag, now() + config_.request_timeout});
-    port_.send(connection, tag, versions_request(tag, config_.software));
+    port_.send(connection, tag, versions_request(tag));
     pump();
 }
 

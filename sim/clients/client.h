@@ -65,7 +65,6 @@ struct ClientConfig {
     Duration request_timeout{1'000'000'000};
     Duration retry_backoff{100'000'000};
     ClientVersions versions;
-    std::string_view software = "brokersim";  // its name in ApiVersions
 };
 
 /// The longest wait before a retry. Waits double with each failure at one leader, as in Kafka's

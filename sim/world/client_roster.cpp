@@ -119,10 +119,6 @@ std::pair<std::vector<Member*>, GroupAdmin*> add_members(
         if (member.is_static) {
             client.versions.groups_seed = 0;  // older versions have no group.instance.id
         }
-        if (member.client == MemberClient::librdkafka) {
-            client.software = "librdkafka";
-            client.versions.api_versions = ClientVersions{}.api_versions;
-        }
         std::string name =
             fmt::format("{}/{}", config.groups[member.group].name, ++counts[member.group]);
         Duration const start =

@@ -79,7 +79,7 @@ bool Application::poll() {
     if (membership_.take_loss()) {
         own({});
     }
-    if (is_closing_ || membership_.is_fenced()) {
+    if (is_closing_ || membership_.has_raised()) {
         if (commits_first()) {
             return true;
         }

@@ -38,8 +38,7 @@ RequestTag CoordinatorLink::next_tag(ApiKey api) {
     tag.kind = RequestKind::group;
     tag.correlation_id = next_correlation();
     tag.version = version_of(api);
-    tag.may_wait = api != ApiKey::find_coordinator && api != ApiKey::heartbeat &&
-                   api != ApiKey::list_groups && api != ApiKey::describe_groups;
+    tag.may_wait = api != ApiKey::find_coordinator && api != ApiKey::heartbeat;
     return tag;
 }
 

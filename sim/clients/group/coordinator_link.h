@@ -38,14 +38,7 @@ public:
               Duration timeout, OnAnswer on_answer) {
         call_at(coordinator_.value(), request, decode, timeout, std::move(on_answer));
     }
-    [[nodiscard]] std::int16_t version_of(broker::protocol::ApiKey api) const {
-        return config_.versions.of_groups(api);
-    }
-    void draw_versions(std::uint64_t seed) { config_.versions.groups_seed = seed; }
-
-private:
-    using Handler = std::function<void(std::optional<ByteSpan>)>;
-
+    /// The same at any broker, 0-based. Requires reach(broker).
     template <class Message, class Response, class OnAnswer>
     void call_at(std::uint32_t broker, const Message& request,
                  broker::Result<Response> (*decode)(ByteSpan, std::int16_t), Duration timeout,
@@ -65,6 +58,15 @@ private:
         };
         send(broker, tag, timeout, std::move(frame));
     }
+    using Client::reach;
+    [[nodiscard]] std::int16_t version_of(broker::protocol::ApiKey api) const {
+        return config_.versions.of_groups(api);
+    }
+    void draw_versions(std::uint64_t seed) { config_.versions.groups_seed = seed; }
+
+private:
+    using Handler = std::function<void(std::optional<ByteSpan>)>;
+
     RequestTag next_tag(broker::protocol::ApiKey api);
     void finish(const Request& request, std::optional<ByteSpan> body);
 

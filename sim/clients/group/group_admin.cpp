@@ -40,25 +40,30 @@ GroupAdmin::GroupAdmin(const ClientConfig& config, const RunConfig& run,
       recorder_{recorder},
       partitions_{partitions_of(subscribed_topics(topics), topics)},
       link_{config, topics, port, "admin", run.groups.front().name},
+      lister_{config, topics, port, "admin", {}},
       random_{config.seed, "group.admin"} {}
 
 void GroupAdmin::on_connected(std::uint32_t connection) {
     link_.on_connected(connection);
+    lister_.on_connected(connection);
     pump();
 }
 
 void GroupAdmin::on_closed(std::uint32_t connection) {
     link_.on_closed(connection);
+    lister_.on_closed(connection);
     pump();
 }
 
 void GroupAdmin::on_response(std::uint32_t connection, const FrameInFlight& frame) {
     link_.on_response(connection, frame);
+    lister_.on_response(connection, frame);
     pump();
 }
 
 void GroupAdmin::on_timer() {
     link_.on_timer();
+    lister_.on_timer();
     pump();
 }
 
@@ -70,6 +75,7 @@ void GroupAdmin::add(Job job) {
 void GroupAdmin::stop() {
     is_stopped_ = true;
     link_.disconnect();
+    lister_.disconnect();
 }
 
 void GroupAdmin::pump() {
@@ -89,7 +95,13 @@ void GroupAdmin::pump() {
         port_.wake(config_.id, poll_at_);
         monitor();
     }
+    if (now >= list_at_) {
+        list_at_ = now + poll_every;
+        port_.wake(config_.id, list_at_);
+        list_at_next_broker();
+    }
     link_.pump();
+    lister_.pump();
 }
 
 void GroupAdmin::monitor() {
@@ -149,6 +161,14 @@ void GroupAdmin::list(const Job& job) {
     call(job, protocol::ListGroupsRequest{}, protocol::decode_list_groups_response, own_error);
 }
 
+void GroupAdmin::list_at_next_broker() {
+    if (std::uint32_t const broker = lists_++ % topics_.brokers(); lister_.reach(broker)) {
+        lister_.call_at(broker, protocol::ListGroupsRequest{},
+                        protocol::decode_list_groups_response, config_.request_timeout,
+                        [](const protocol::ListGroupsResponse* /*response*/) {});
+    }
+}
+
 void GroupAdmin::describe(const Job& job, broker::Random& random) {
     protocol::DescribeGroupsRequest request{.groups = {name_of(job)}};
     if (one_in(4, random)) {
@@ -162,7 +182,8 @@ void GroupAdmin::describe(const Job& job, broker::Random& random) {
 void GroupAdmin::remove_member(const Job& job, broker::Random& random) {
     const MemberIdentity& member = job.member;
     bool const names_instance = member.instance && !one_in(4, random);
-    protocol::LeaveGroupRequest request{.group = name_of(job), .member = member.id};
+    protocol::LeaveGroupRequest request{
+        .group = one_in(16, random) ? std::string_view{} : name_of(job), .member = member.id};
     request.members.push_back(
         {names_instance && one_in(2, random) ? "" : request.member,
          names_instance ? std::optional<std::string_view>{*member.instance} : std::nullopt});
@@ -182,13 +203,14 @@ void GroupAdmin::send_wrong_request(const Job& job, broker::Random& random) {
         as.id = "stranger";
     }
     std::optional<std::string_view> const instance = as.instance;
+    std::string_view const group = one_in(8, random) ? std::string_view{} : name_of(job);
     switch (random.below(4)) {
         case 0:
-            call(job, protocol::HeartbeatRequest{name_of(job), as.generation, as.id, instance},
+            call(job, protocol::HeartbeatRequest{group, as.generation, as.id, instance},
                  protocol::decode_heartbeat_response, own_error);
             break;
         case 1:
-            call(job, protocol::SyncGroupRequest{name_of(job), as.generation, as.id, {}, instance},
+            call(job, protocol::SyncGroupRequest{group, as.generation, as.id, {}, instance},
                  protocol::decode_sync_group_response, own_error);
             break;
         case 2: {

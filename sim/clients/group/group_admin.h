@@ -1,8 +1,9 @@
 // GroupAdmin: the client that administers and monitors consumer groups.
 //
 // Faults give it jobs. Between them it polls the groups' offsets and members, as a lag monitor
-// does, so that the rules see a wrong state before the next commit hides it. The client checks no
-// answer itself.
+// does, so that the rules see a wrong state before the next commit hides it. It also asks each
+// broker in turn for the list of groups, whether or not it knows a coordinator. The client checks
+// no answer itself.
 #pragma once
 
 #include "faults/fault.h"
@@ -52,6 +53,7 @@ private:
     void send(const Job& job);
     void monitor();
     void list(const Job& job);
+    void list_at_next_broker();
     void describe(const Job& job, broker::Random& random);
     void remove_member(const Job& job, broker::Random& random);
     void delete_group(const Job& job, broker::Random& random);
@@ -79,11 +81,14 @@ private:
     Recorder& recorder_;
     PartitionSet partitions_;  // those that members subscribe to
     CoordinatorLink link_;
+    CoordinatorLink lister_;  // never looks for the coordinator
     broker::Random random_;
     std::deque<std::pair<Time, Job>> jobs_;  // each with the time at which it is dropped
     std::uint64_t processes_ = 0;
     std::uint64_t polls_ = 0;
     Time poll_at_;
+    std::uint32_t lists_ = 0;
+    Time list_at_;
     bool is_stopped_ = false;
 };
 

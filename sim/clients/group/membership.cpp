@@ -17,6 +17,18 @@ std::int32_t milliseconds(Duration duration) {
 
 }  // namespace
 
+bool clients_handle(protocol::ApiKey api, KafkaError error) {
+    if (error == KafkaError::none || error == KafkaError::not_coordinator ||
+        error == KafkaError::coordinator_not_available || error == KafkaError::unknown_member_id) {
+        return true;
+    }
+    return api == protocol::ApiKey::join_group
+               ? error == KafkaError::coordinator_load_in_progress ||
+                     error == KafkaError::member_id_required
+               : error == KafkaError::rebalance_in_progress ||
+                     error == KafkaError::illegal_generation;
+}
+
 bool Membership::sends_heartbeats() const {
     return generation_ >= 0 && (step_ == Step::none || step_ == Step::sync_due);
 }
@@ -88,7 +100,7 @@ void Membership::on_refusal(KafkaError error, std::int32_t generation) {
         must_join_ = true;
     } else if (error == KafkaError::unknown_member_id || error == KafkaError::illegal_generation ||
                error == KafkaError::fenced_instance_id) {
-        retry_join(error);
+        on_failure(protocol::ApiKey::heartbeat, error);
     }
 }
 
@@ -134,7 +146,8 @@ void Membership::on_join(const protocol::JoinGroupResponse* response) {
             id_ = response->member;
             must_join_ = true;
         } else {
-            retry_join(response == nullptr ? std::nullopt : std::optional{response->error});
+            on_failure(protocol::ApiKey::join_group,
+                       response == nullptr ? std::nullopt : std::optional{response->error});
         }
         return;
     }
@@ -185,7 +198,8 @@ void Membership::send_sync() {
 
 void Membership::on_sync(const protocol::SyncGroupResponse* response) {
     if (response == nullptr || response->error != KafkaError::none) {
-        retry_join(response == nullptr ? std::nullopt : std::optional{response->error});
+        on_failure(protocol::ApiKey::sync_group,
+                   response == nullptr ? std::nullopt : std::optional{response->error});
         return;
     }
     step_ = Step::none;
@@ -196,13 +210,15 @@ void Membership::on_sync(const protocol::SyncGroupResponse* response) {
     }
 }
 
-void Membership::retry_join(std::optional<KafkaError> error) {
+void Membership::on_failure(protocol::ApiKey api, std::optional<KafkaError> error) {
     abandon_requests();
     must_join_ = true;
-    if (error == KafkaError::unknown_member_id || error == KafkaError::fenced_instance_id) {
+    if (error && !clients_handle(api, *error)) {
+        lose();
+        has_raised_ = true;
+    } else if (error == KafkaError::unknown_member_id) {
         lose();
         id_.clear();
-        is_fenced_ = error == KafkaError::fenced_instance_id;
     } else if (error == KafkaError::illegal_generation) {
         lose();
     } else if (error != KafkaError::rebalance_in_progress) {
@@ -225,6 +241,10 @@ void Membership::send_heartbeat() {
         request, protocol::decode_heartbeat_response, context_.config.session_timeout,
         [this, next, attempt = attempt_](const protocol::HeartbeatResponse* response) {
             if (attempt != attempt_) {
+                return;
+            }
+            if (response != nullptr && !clients_handle(response->api, response->error)) {
+                on_failure(response->api, response->error);
                 return;
             }
             if (response == nullptr || context_.link.handle_passing(response->error)) {

@@ -21,6 +21,11 @@
 
 namespace brokersim {
 
+/// Whether the consumers of Java, librdkafka, aiokafka and kafka-python all deal with this answer
+/// to JoinGroup, SyncGroup or Heartbeat themselves. Any other reaches some applications as an
+/// exception.
+[[nodiscard]] bool clients_handle(broker::protocol::ApiKey api, broker::protocol::KafkaError error);
+
 /// The settings and the surroundings that all parts of one consumer share.
 struct MemberContext {
     const MemberConfig& config;
@@ -65,8 +70,9 @@ public:
     [[nodiscard]] std::optional<PartitionSet>& assignment() { return assignment_; }
     /// Whether the membership has ended since the last call, so that others may own the partitions.
     [[nodiscard]] bool take_loss() { return std::exchange(is_lost_, false); }
-    /// Whether another instance with the same group.instance.id has replaced this one.
-    [[nodiscard]] bool is_fenced() const { return is_fenced_; }
+    /// Whether the client has raised an error that ends the application, such as that another
+    /// process with the same group.instance.id has replaced this one.
+    [[nodiscard]] bool has_raised() const { return has_raised_; }
     /// Whether it has the assignment of its generation, and knows of no rebalance.
     [[nodiscard]] bool is_settled() const {
         return generation_ >= 0 && step_ == Step::none && !must_join_;
@@ -87,7 +93,9 @@ private:
     void on_sync(const broker::protocol::SyncGroupResponse* response);
     void send_heartbeat();
     void send_leave();
-    void retry_join(std::optional<broker::protocol::KafkaError> error);
+    /// Reacts to the failure of such a request: joins again, or raises the error.
+    void on_failure(broker::protocol::ApiKey api,
+                    std::optional<broker::protocol::KafkaError> error);
     /// Forgets the generation, and ignores the answers to requests in flight.
     void lose();
     void abandon_requests();
@@ -107,7 +115,7 @@ private:
     std::optional<PartitionSet> assignment_;
     bool must_join_ = true;
     bool is_lost_ = false;
-    bool is_fenced_ = false;
+    bool has_raised_ = false;
     bool withholds_sync_ = false;
     Time heartbeat_at_;  // never: one is in flight
     Time session_ends_;

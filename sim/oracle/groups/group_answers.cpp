@@ -1,6 +1,7 @@
 // The answer that each state of a coordinator calls for.
 #include "sim/oracle/groups/group_answers.h"
 
+#include "sim/clients/group/member_offsets.h"
 #include "sim/oracle/groups/commit_ledger.h"
 #include "sim/oracle/groups/generation_rules.h"
 
@@ -25,13 +26,17 @@ bool in_some(Views views, std::string_view group, Explains explains) {
         views, [&](const auto& view) { return view->term && explains(view->group(group)); });
 }
 
-bool is_of_no_coordinator(const GroupCall& call, KafkaError error) {
-    auto const has_other_term = [&](const auto& view) {
+/// Whether the broker has not served the groups all the time since the request arrived.
+bool has_interruption(const GroupCall& call) {
+    return std::ranges::any_of(call.views, [&](const auto& view) {
         return !view->term || view->term != call.views.front()->term;
-    };
+    });
+}
+
+bool is_of_no_coordinator(const GroupCall& call, KafkaError error) {
     return (error == KafkaError::not_coordinator ||
             error == KafkaError::coordinator_load_in_progress) &&
-           std::ranges::any_of(call.views, has_other_term);
+           has_interruption(call);
 }
 
 bool is_passing(const GroupCall& call, KafkaError error) {
@@ -41,6 +46,31 @@ bool is_passing(const GroupCall& call, KafkaError error) {
 std::string unexplained(KafkaError error) {
     return fmt::format("{}, which the group's state does not explain",
                        error == KafkaError::none ? "success" : protocol::name_of(error));
+}
+
+/// Whether `explains` holds for a view of a coordinator that had no successor at the arrival.
+template <class Explains>
+bool in_current(const GroupCall& call, Views views, Explains explains) {
+    return std::ranges::any_of(views, [&](const auto& view) {
+        return view->term >= call.committed_term && explains(*view);
+    });
+}
+
+/// Judges the errors of SyncGroup and Heartbeat that need no state of the group; nullopt: this is
+/// none. while_loading: Kafka's answer in place of COORDINATOR_LOAD_IN_PROGRESS.
+std::optional<std::string> wrong_without_group(const GroupCall& call, KafkaError error,
+                                               KafkaError while_loading) {
+    if (call.group().empty()) {
+        return error == KafkaError::invalid_group_id ? "" : unexplained(error);
+    }
+    if (error != KafkaError::fenced_instance_id &&
+        !clients_handle(static_cast<protocol::ApiKey>(call.header.api_key), error)) {
+        return fmt::format("{}, which real clients raise", protocol::name_of(error));
+    }
+    if (call.views.front()->is_loading) {
+        return error == while_loading ? "" : unexplained(error);
+    }
+    return is_of_no_coordinator(call, error) ? std::optional<std::string>{""} : std::nullopt;
 }
 
 /// The refusal that the request earns whatever the group's state.
@@ -175,6 +205,9 @@ std::string wrong_in(const GroupCall& call, const protocol::JoinGroupResponse& r
 }
 
 std::string wrong_in(const GroupCall& call, const protocol::SyncGroupResponse& response) {
+    if (auto wrong = wrong_without_group(call, response.error, KafkaError::rebalance_in_progress)) {
+        return std::move(*wrong);
+    }
     const auto& sync = std::get<protocol::SyncGroupRequest>(call.request);
     auto const explains = [&](const GroupView& group) {
         KafkaError const refusal = group.refusal(sync.member, sync.instance, sync.generation);
@@ -197,6 +230,9 @@ std::string wrong_in(const GroupCall& call, const protocol::SyncGroupResponse& r
 }
 
 std::string wrong_in(const GroupCall& call, const protocol::HeartbeatResponse& response) {
+    if (auto wrong = wrong_without_group(call, response.error, KafkaError::none)) {
+        return std::move(*wrong);
+    }
     const auto& beat = std::get<protocol::HeartbeatRequest>(call.request);
     auto const explains = [&](const GroupView& group) {
         KafkaError const refusal = group.refusal(beat.member, beat.instance, beat.generation);
@@ -207,10 +243,8 @@ std::string wrong_in(const GroupCall& call, const protocol::HeartbeatResponse& r
         return response.error == KafkaError::rebalance_in_progress ||
                response.error == KafkaError::illegal_generation;
     };
-    return is_of_no_coordinator(call, response.error) ||
-                   in_some(call.views_at_arrival(), beat.group, explains)
-               ? ""
-               : unexplained(response.error);
+    return in_some(call.views_at_arrival(), beat.group, explains) ? ""
+                                                                  : unexplained(response.error);
 }
 
 KafkaError leave_error(const protocol::LeaveGroupResponse& response, std::size_t index) {
@@ -220,6 +254,9 @@ KafkaError leave_error(const protocol::LeaveGroupResponse& response, std::size_t
 }
 
 std::string wrong_in(const GroupCall& call, const protocol::LeaveGroupResponse& response) {
+    if (call.group().empty()) {
+        return response.error == KafkaError::invalid_group_id ? "" : unexplained(response.error);
+    }
     const GroupView& before = call.views.front()->group(call.group());
     const GroupView& after = call.views_at_arrival().back()->group(call.group());
     std::vector<protocol::LeavingMember> const entries = leaving_members(call);
@@ -272,22 +309,32 @@ std::string wrong_in(const GroupCall& call, const protocol::OffsetCommitResponse
     return {};
 }
 
+std::string wrong_in(const GroupCall& call, const protocol::OffsetFetchResponse& response) {
+    KafkaError const error = error_of(response);
+    return error == KafkaError::none || is_of_no_coordinator(call, error) ? "" : unexplained(error);
+}
+
 std::string wrong_in(const GroupCall& call, const protocol::ListGroupsResponse& response) {
     if (response.error != KafkaError::none) {
-        return is_of_no_coordinator(call, response.error) ? "" : unexplained(response.error);
+        // Administrators repeat the request after these two only.
+        bool const is_retriable = response.error == KafkaError::coordinator_not_available ||
+                                  response.error == KafkaError::coordinator_load_in_progress;
+        return is_retriable && has_interruption(call) ? "" : unexplained(response.error);
+    }
+    if (const CoordinatorView& first = *call.views.front();
+        !first.term && !first.is_loading && response.groups.empty()) {
+        return call.has_heard_leader ? "" : "no groups, without a word from any coordinator";
     }
     std::multiset<std::string_view> listed;
     for (const protocol::ListedGroup& group : response.groups) {
         listed.insert(group.group);
     }
-    auto const has_them = [&](const auto& view) {
-        return !view->is_loading &&
-               std::ranges::equal(listed, view->groups, {}, {},
+    auto const has_them = [&](const CoordinatorView& view) {
+        return std::ranges::equal(listed, view.groups, {}, {},
                                   [](const auto& each) -> std::string_view { return each.first; });
     };
-    return std::ranges::any_of(call.views_at_arrival(), has_them)
-               ? ""
-               : "other groups than it coordinates";
+    return in_current(call, call.views, has_them) ? ""
+                                                  : "other groups than the current coordinator has";
 }
 
 std::string wrong_in(const GroupCall& call, const protocol::DescribeGroupsResponse& response) {
@@ -298,12 +345,12 @@ std::string wrong_in(const GroupCall& call, const protocol::DescribeGroupsRespon
         }
     }
     for (const protocol::DescribedGroup& described : response.groups) {
-        auto const is_shown = [&](const GroupView& group) {
+        auto const is_shown = [&](const CoordinatorView& view) {
             return described.error == KafkaError::none &&
-                   describes(described, group, call.header.api_version);
+                   describes(described, view.group(described.group), call.header.api_version);
         };
         if (!is_of_no_coordinator(call, described.error) &&
-            !in_some(call.views_at_arrival(), described.group, is_shown)) {
+            !in_current(call, call.views, is_shown)) {
             return fmt::format("a state or members that group {} does not have", described.group);
         }
     }

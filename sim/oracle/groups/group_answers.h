@@ -3,6 +3,8 @@
 //
 // NOT_COORDINATOR and COORDINATOR_LOAD_IN_PROGRESS need a state in which the broker served no
 // groups. COORDINATOR_NOT_AVAILABLE may end any request that waits for the log; G4 bounds that.
+// No answer to a sound member may be one that real clients raise. An administrator's answer must
+// not come from a coordinator whose successor had committed before the request arrived.
 #pragma once
 
 #include "sim/oracle/groups/group_call.h"
@@ -24,6 +26,9 @@ namespace brokersim {
 [[nodiscard]] std::string wrong_in(const GroupCall& call,
                                    const broker::protocol::OffsetCommitResponse& response,
                                    const broker::Topics& topics);
+/// G3 judges its offsets.
+[[nodiscard]] std::string wrong_in(const GroupCall& call,
+                                   const broker::protocol::OffsetFetchResponse& response);
 [[nodiscard]] std::string wrong_in(const GroupCall& call,
                                    const broker::protocol::ListGroupsResponse& response);
 [[nodiscard]] std::string wrong_in(const GroupCall& call,

@@ -74,6 +74,8 @@ struct GroupCall {
     std::size_t views_of_arrival = 1;
     /// JoinGroup: whether it names an id that this coordinator has issued and must still know.
     bool names_pending_id = false;
+    /// Whether a broker that has led the offsets has reached this one since the arrival.
+    bool has_heard_leader = false;
 };
 
 /// The entries of a LeaveGroup request, in any version.

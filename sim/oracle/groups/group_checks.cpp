@@ -112,6 +112,12 @@ void GroupChecks::on(const StepHandled& e) {
     if (const auto* const closed = std::get_if<broker::ConnectionClosed>(&e.cause)) {
         on_closed(node, closed->connection, now);
     }
+    if (const auto* const datagram = std::get_if<broker::DatagramReceived>(&e.cause);
+        datagram != nullptr && leaders_.contains(datagram->from.value())) {
+        for (auto& [number, waiting] : calls_) {
+            waiting.has_heard_leader = waiting.has_heard_leader || waiting.node == node;
+        }
+    }
     Broker& broker = brokers_[node - 1];
     GroupCall* const call = std::exchange(broker.arriving, nullptr);
     std::shared_ptr<const CoordinatorView> const before = broker.view;
@@ -165,6 +171,9 @@ void GroupChecks::on_new_view(std::uint32_t node, const CoordinatorView& before,
     if (is_resumed) {
         broker.groups.clear();
         broker.pending_ids.clear();
+    }
+    if (view.term || view.is_loading) {
+        leaders_.insert(node);
     }
     if (!view.term) {
         return;
@@ -289,6 +298,7 @@ std::string GroupChecks::check_answer(const GroupCall& call, ByteSpan body) {
         if (counts && error_of(answer) == KafkaError::none) {
             commits_.on_fetched(call, answer, ++clock_);
         }
+        compare(answer);
     });
     on(protocol::decode_delete_groups_response,
        [&](const auto& answer) { check_deletion(call, answer); });

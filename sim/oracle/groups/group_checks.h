@@ -11,6 +11,7 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -69,6 +70,7 @@ private:
     ResumedGroups resumed_;
     std::vector<Broker> brokers_;               // by node - 1
     std::map<std::uint32_t, GroupCall> calls_;  // the unanswered ones
+    std::set<std::uint32_t> leaders_;           // the nodes that have ever led the offsets
     std::uint32_t arrivals_ = 0;
     std::uint64_t clock_ = 0;  // orders the arrivals, changes and answers of all nodes
     std::uint32_t losses_ = 0;

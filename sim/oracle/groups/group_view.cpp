@@ -30,8 +30,7 @@ bool is_same(const GroupView& view, const broker::groups::Group& group) {
 
 bool is_loading(const broker::Node& node, broker::PartitionId offsets) {
     const broker::Replica* const replica = node.replica(offsets);
-    return node.state() == broker::NodeState::running && replica != nullptr && replica->leads() &&
-           replica->watermark_known();
+    return node.state() == broker::NodeState::running && replica != nullptr && replica->leads();
 }
 
 }  // namespace

@@ -34,21 +34,31 @@ TEST_CASE("groups: a transactional producer gets an error that ends its attempts
     CHECK(found.error_message.value_or("").find("no transactions") != std::string_view::npos);
 }
 
-TEST_CASE("groups: another broker hangs up on librdkafka's OffsetFetch", "[broker]") {
+TEST_CASE("groups: another broker hangs up on any client's OffsetFetch", "[broker]") {
     GroupBench bench;
     bench.serve_groups(2);
-    auto const [name, hangs_up] = GENERATE(table<std::string, bool>(
-        {{"librdkafka", true}, {"confluent-kafka-go", true}, {"apache-kafka-java", false}}));
-    for (std::uint32_t const number : {1U, 2U}) {
-        bench.request(number, 1, protocol::ApiVersionsRequest{name, "2"}, 3);
-        bench.take(number);
-    }
     CHECK(bench.committed(2).error == KafkaError::none);
 
     bench.request(1, 1, GroupBench::to_fetch("g"), 5);
 
-    CHECK(bench.take(1).frame.empty() == hangs_up);
+    CHECK(bench.take(1).frame.empty());
     CHECK(bench.node(1).metrics().requests_unanswered == 0);
+}
+
+TEST_CASE("groups: another broker lists none only while it hears the coordinator", "[broker]") {
+    GroupBench bench;
+    bench.serve_groups(2);
+    bool const is_dead = GENERATE(false, true);
+    if (is_dead) {
+        bench.kill(2);
+    }
+
+    bench.request(1, 1, protocol::ListGroupsRequest{}, 2);
+    CHECK(bench.answers(1) == 0);
+    bench.pass(is_dead ? 5_s : 100_ms);
+
+    CHECK(bench.take_response(1, 2, protocol::decode_list_groups_response).error ==
+          (is_dead ? KafkaError::coordinator_not_available : KafkaError::none));
 }
 
 TEST_CASE("groups: their coordinator stays while other leaderships are handed back", "[broker]") {

@@ -364,9 +364,6 @@ TEST_CASE("groups: what a consumer may not do", "[groups]") {
         REQUIRE(answers.size() == 1);
         return answers[0].error;
     };
-    bench.coordinator.join(bench.now, "", JoinRequest{{}, "c", 10_s, 60_s, "consumer", {}},
-                           bench.caller(1));
-    CHECK(refused() == KafkaError::invalid_group_id);
     bench.coordinator.join(bench.now, "g", JoinRequest{{}, "c", Duration{}, 60_s, "consumer", {}},
                            bench.caller(1));
     CHECK(refused() == KafkaError::invalid_session_timeout);
