@@ -108,11 +108,9 @@ bool NodeParts::answer_api_versions(ClientRequest request) {
         connections.respond(request, protocol::unsupported_api_versions());
         return true;
     }
-    auto const client = protocol::decode_api_versions_request(request.body, version);
-    if (!client) {
+    if (!protocol::decode_api_versions_request(request.body, version)) {
         return false;
     }
-    groups.on_api_versions(request.connection, *client);
     connections.respond(request, protocol::offered_api_versions());
     return true;
 }
