@@ -173,7 +173,8 @@ namespace broker {
     X(member_id_required, "a new member was given its id before it joined")                        \
     X(instance_replaced, "a new process took the place of a static member")                        \
     X(offset_fetch_hung_up, "a broker closed a connection to redirect an OffsetFetch")             \
-    X(snapshot_superseded, "a leader's snapshot replaced one that still waited for the disk")
+    X(snapshot_superseded, "a leader's snapshot replaced one that still waited for the disk")      \
+    X(offset_expired, "a coordinator deleted an offset of a group that had no members for long")
 // clang-format on
 
 enum class Probe : std::uint8_t {

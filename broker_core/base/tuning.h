@@ -146,8 +146,9 @@ struct GroupTuning {
     // response stays below the 100,000,000 bytes that librdkafka accepts by default.
     std::uint64_t member_list_max_bytes = 95 << 20;
     // How long a group without members and offsets keeps its last generation, as with Kafka's
-    // offsets.retention.check.interval.ms. One with offsets keeps it until it is deleted.
+    // offsets.retention.check.interval.ms.
     Duration empty_retention = 600_s;
+    Duration offsets_retention = 604'800_s;  // Kafka's offsets.retention.minutes: 7 days
 
     friend bool operator==(const GroupTuning&, const GroupTuning&) = default;
 };

@@ -60,26 +60,25 @@ public:
         Bytes unknown;  // whether it is stored
     };
     // These also require takes_offsets(), and at least one record to append.
-    void store_offsets(Instant now, const std::vector<Bytes>& batches, Commit commit);
+    void store_offsets(Instant now, std::vector<Bytes> batches, Commit commit);
     /// Appends the changes of generations that the request has made.
     void store_changes(Instant now, Commit commit);
-    /// Deletes empty groups: these offsets, and the last generation of each.
+    /// Deletes empty groups: these offsets, and the last generation of each. Without any, the
+    /// answer still waits for a record, so that a deposed coordinator does not give it.
     void delete_groups(Instant now, const PartitionsOfGroups& deleted, Commit commit);
 
     /// Whether this broker leads, and its table may still lack the offsets that an earlier request
     /// on the caller's connection commits.
     [[nodiscard]] bool is_behind(const groups::Caller& caller) const;
-    /// Follows the leadership, loads and rewrites the log, and expires members. Call in each step
-    /// if there is an offsets partition.
+    /// Follows the leadership, loads and rewrites the log, and expires members and offsets. Call in
+    /// each step if there is an offsets partition.
     void tend(Instant now);
     enum class Stored : std::uint8_t { yes, unknown };
     /// number: the slot of a part whose connection is offset_commits.
     void on_offsets_stored(std::uint64_t number, Stored stored);
     void on_entries_read(PartitionId partition, std::vector<wal::EntriesRead>& finished);
     void forget(ConnectionId connection);
-    [[nodiscard]] Time next_deadline() const {
-        return leadership_ ? leadership_->coordinator.next_deadline() : Time::never();
-    }
+    [[nodiscard]] Time next_deadline() const;
 
 private:
     /// Serves the groups during one term of this broker's leadership.
@@ -111,6 +110,8 @@ private:
         /// The log is so far behind that a further record might time out too. Retries would then
         /// add records faster than it commits them, and no request would ever succeed again.
         bool is_congested = false;
+        LogIndex expiry_awaits;  // the commit of this entry
+        bool may_expire = false;
     };
 
     /// nullptr unless this broker leads the offsets partition.
@@ -119,11 +120,12 @@ private:
     bool load_offsets(Replica& replica);  // returns whether it has reached the commit index
     void apply_offsets(ByteSpan batch);
     void maybe_rewrite_offsets(Instant now, Replica& replica);
-    void erase_if_without_offsets(const std::vector<std::string>& expired);
+    void maybe_expire(Instant now, const Replica& replica);
     /// Appends the changes of generations, if the log takes records now.
     void store_generations(Instant now, Replica& replica);
-    /// Appends batches; the commit of the last one answers `commit`.
-    void append(Instant now, const std::vector<Bytes>& batches, std::optional<Commit> commit = {});
+    /// Appends batches, and then the changes of generations: a failover may keep only the first
+    /// batches, and no generation must go before its offsets. The last one answers `commit`.
+    void append(Instant now, std::vector<Bytes> batches, std::optional<Commit> commit = {});
 
     NodeEnv env_;
     ReplicaSet& replicas_;

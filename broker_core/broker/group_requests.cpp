@@ -21,10 +21,11 @@ constexpr std::string_view lacks_transactions =
 /// Administrators repeat ListGroups at the same broker after this error.
 const protocol::ListGroupsResponse cannot_list{.error = KafkaError::coordinator_not_available};
 
-constexpr std::size_t metadata_max_bytes = 4096;  // Kafka's offset.metadata.max.bytes
+constexpr std::size_t metadata_max_bytes = 4096;              // Kafka's offset.metadata.max.bytes
+constexpr std::int64_t retention_max_ms = 3'153'600'000'000;  // a century, which a Time can add
 
-Duration milliseconds(std::int32_t count) {
-    return Duration{std::int64_t{count} * 1'000'000};
+Duration milliseconds(std::int64_t count) {
+    return Duration{count * 1'000'000};
 }
 
 std::string_view name_of(groups::GroupState state) {
@@ -205,7 +206,11 @@ void GroupRequests::on_offset_commit(Instant now, const ClientRequest& request,
         }
     }
     groups::OffsetBatches batches{env_.tuning.groups};
-    for (const auto& [of, committed] : offsets) {
+    for (auto& [of, committed] : offsets) {
+        if (commit.retention_ms >= 0) {
+            committed.retention = milliseconds(std::min(commit.retention_ms, retention_max_ms));
+        }
+        log_.coordinator().stamp(now.monotonic, commit.group, committed);
         batches.commit(commit.group, of, committed);
     }
     auto const with = [&](KafkaError error) {
@@ -464,12 +469,11 @@ void GroupRequests::on_delete_groups(Instant now, const ClientRequest& request,
         }
         deleted.groups.push_back(result);
         if (result.error == KafkaError::none) {
-            result.error = KafkaError::coordinator_not_available;
             deletions[name].merge(partitions[name]);
         }
-        unknown.groups.push_back(result);
+        unknown.groups.push_back({name, KafkaError::coordinator_not_available});
     }
-    if (deletions.empty()) {
+    if (refusal != KafkaError::none) {
         connections_.respond(request, deleted);
         return;
     }

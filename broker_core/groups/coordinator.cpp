@@ -55,15 +55,21 @@ void Coordinator::change(Time now, std::string_view group, Act act) {
     deadlines_.erase({changed.next_deadline(), name});
     std::size_t const joins = answers_.joins.size();
     std::size_t const syncs = answers_.syncs.size();
-    act(changed, Step{now, tuning_, answers_, probes_});
+    bool const had_members = !changed.members().empty();
+    act(changed, Step{now, expiry_.group_time(now), tuning_, answers_, probes_});
     for (const JoinAnswer& answer : std::span{answers_.joins}.subspan(joins)) {
         waiting_.erase(answer.to);
     }
     for (const SyncAnswer& answer : std::span{answers_.syncs}.subspan(syncs)) {
         waiting_.erase(answer.to);
     }
+    if (!changed.members().empty()) {
+        expiry_.cancel(name);
+    } else if (had_members) {
+        expiry_.review_by(name, Time{});
+    }
     if (changed.state() == GroupState::empty && changed.generation() == 0) {
-        erase(name);
+        groups_.erase(at);
         return;
     }
     if (changed.generation() != 0 && changed.take_change()) {
@@ -76,6 +82,7 @@ void Coordinator::change(Time now, std::string_view group, Act act) {
 }
 
 void Coordinator::erase(std::string_view group) {
+    expiry_.cancel(group);
     auto const at = groups_.find(group);
     if (at == groups_.end()) {
         return;
@@ -89,7 +96,17 @@ void Coordinator::erase(std::string_view group) {
 }
 
 void Coordinator::resume(Time now) {
-    for (auto& stored : generations_.generations()) {
+    std::map<std::string, Generation> generations = generations_.generations();
+    Time latest = offsets_.group_time();
+    for (const auto& [name, generation] : generations) {
+        latest = std::max(latest, generation.empty_since.value_or(latest));
+    }
+    expiry_ = Expiry{now, latest, tuning_};
+    for (const auto& [name, offsets] : offsets_.groups()) {
+        expiry_.review_by(name, Time{});
+    }
+    for (auto& stored : generations) {
+        expiry_.review_by(stored.first, Time{});
         change(now, stored.first, [&](Group& found, const Step& step) {
             found.resume(step, std::move(stored.second));
         });
@@ -195,19 +212,72 @@ void Coordinator::on_connection_closed(Time now, ConnectionId connection) {
     }
 }
 
-std::vector<std::string> Coordinator::on_deadline(Time now) {
+void Coordinator::on_deadline(Time now) {
     std::vector<std::string_view> due;
     for (auto at = deadlines_.begin(); at != deadlines_.end() && at->first <= now; ++at) {
         due.push_back(at->second);
     }
-    std::vector<std::string> expired;
     for (std::string_view const group : due) {
-        if (find(group)->state() == GroupState::empty) {
-            expired.emplace_back(group);
-        }
         change(now, group, [](Group& found, const Step& step) { found.on_deadline(step); });
     }
-    return expired;
+}
+
+Time Coordinator::end_of(const CommittedOffset& committed, Time empty_since) const {
+    // Kafka counts from the departure alone, and so may delete an offset right after its commit.
+    return committed.retention
+               ? committed.committed_at + *committed.retention
+               : std::max(committed.committed_at, empty_since) + tuning_.offsets_retention;
+}
+
+void Coordinator::stamp(Time now, std::string_view group, CommittedOffset& committed) {
+    committed.committed_at = expiry_.group_time(now);
+    if (const Group* const found = find(group); found == nullptr || found->members().empty()) {
+        expiry_.review_by(group, end_of(committed, Time{}));
+    }
+}
+
+std::vector<Bytes> Coordinator::expire(Time now, std::int64_t now_ms,
+                                       const std::deque<PendingBatch>& pending) {
+    Time const time = expiry_.group_time(now);
+    std::set<OffsetKey> const unapplied = keys_of(pending);
+    OffsetBatches batches{tuning_};
+    std::vector<std::pair<std::string, Time>> reviews;
+    std::uint64_t left = tuning_.rewrite_portion_bytes;
+    for (std::optional<std::string> name; left > 0 && (name = expiry_.take_due(now));) {
+        const Group* const group = find(*name);
+        Time const since = group != nullptr ? group->empty_since() : Time{};
+        auto const first = unapplied.lower_bound({*name, {}});
+        // The group stays due until the table has its pending records, and these deletions.
+        Time next = first != unapplied.end() && first->first == *name ? time : Time::never();
+        if (const OffsetTable::OfGroup* const offsets = offsets_.find(*name)) {
+            for (const auto& [of, committed] : *offsets) {
+                Time const end = end_of(committed, since);
+                next = earlier(next, end);
+                if (end <= time && left > 0 && !unapplied.contains({*name, of})) {
+                    probes_.reached(Probe::offset_expired);
+                    batches.erase(*name, of, now_ms);
+                    left -= std::min(left, record_bytes(*name, of, committed));
+                }
+            }
+        } else if (group == nullptr && next > time) {
+            continue;
+        } else if (next > time) {
+            next = since + std::min(tuning_.empty_retention, tuning_.offsets_retention);
+            if (next <= time) {
+                probes_.reached(Probe::group_expired);
+                erase(*name);
+                continue;
+            }
+        }
+        reviews.emplace_back(std::move(*name), next);
+    }
+    for (const auto& [name, at] : reviews) {
+        expiry_.review_by(name, at);
+    }
+    if (expiry_.take_mark(now)) {
+        batches.mark(time, now_ms);
+    }
+    return batches.take();
 }
 
 void Coordinator::refuse_waiting(Time now, KafkaError error) {

@@ -4,11 +4,16 @@
 // Committed offsets are in the log, and their table here is what its committed records add up to.
 // The table of generations is ahead of the log: the caller appends its changes, and reports their
 // commit.
+//
+// Only a group without members loses anything (KIP-211). An offset expires after the retention that
+// its commit named, or else groups.offsets_retention after both its commit and the last member's
+// departure. The generation goes after the last offset.
 #pragma once
 
+#include "broker_core/groups/expiry.h"
 #include "broker_core/groups/generation_table.h"
 #include "broker_core/groups/group.h"
-#include "broker_core/groups/offset_table.h"
+#include "broker_core/groups/offset_rewrite.h"
 #include "broker_core/groups/pending_ids.h"
 
 #include <map>
@@ -36,11 +41,17 @@ public:
     KafkaError heartbeat(Time now, std::string_view group, const Sender& sender);
     KafkaError leave(Time now, std::string_view group, const Sender& sender);
     KafkaError may_commit(Time now, std::string_view group, const Sender& sender);
+    /// Gives an offset that the caller is about to append its group time, and awaits its expiry.
+    void stamp(Time now, std::string_view group, CommittedOffset& committed);
     /// Forgets an empty group and its last generation. Its offsets are the caller's to delete.
     void erase(std::string_view group);
     void on_connection_closed(Time now, ConnectionId connection);
-    /// Returns the groups that have now been empty for groups.empty_retention.
-    std::vector<std::string> on_deadline(Time now);
+    void on_deadline(Time now);
+    /// The records to append for expiry(): a portion of deletions, and a mark. May also change
+    /// generations(). The next call must wait until these and the pending batches are committed.
+    std::vector<Bytes> expire(Time now, std::int64_t now_ms,
+                              const std::deque<PendingBatch>& pending);
+    [[nodiscard]] const Expiry& expiry() const { return expiry_; }
     void refuse_waiting(Time now, KafkaError error);
     [[nodiscard]] Time next_deadline() const {
         return deadlines_.empty() ? Time::never() : deadlines_.begin()->first;
@@ -67,6 +78,8 @@ private:
     /// Lets `act` change the group, which is empty if it does not exist, and updates the indexes.
     template <class Act>
     void change(Time now, std::string_view group, Act act);
+    /// The group time at which the offset expires if the group has no members since the other one.
+    [[nodiscard]] Time end_of(const CommittedOffset& committed, Time empty_since) const;
     /// An id that no member of any coordinator has had, and that begins with `name`.
     std::string next_id(std::string_view name);
 
@@ -79,6 +92,7 @@ private:
     GenerationTable generations_;
     std::uint64_t revision_ = 0;
     OffsetTable offsets_;
+    Expiry expiry_;
     Answers answers_;
     // Indexes, so that no request costs time for each group. The views are keys of groups_.
     std::set<std::pair<Time, std::string_view>> deadlines_;

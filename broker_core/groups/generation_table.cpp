@@ -48,6 +48,8 @@ Bytes encode(const Group& group, Detail detail) {
                                    is_assigned || member->instance ? subscription : ByteSpan{});
         append_field<std::int32_t>(value, is_assigned ? ByteSpan{member->assignment} : ByteSpan{});
     }
+    append_nanoseconds(value,
+                       group.members().empty() ? std::optional{group.empty_since()} : std::nullopt);
     return value;
 }
 
@@ -85,6 +87,7 @@ std::optional<Generation> decode(ByteSpan bytes) {
     for (auto left = value.be<std::int32_t>(); left > 0 && value.ok(); --left) {
         generation.members.push_back(read_member(value, version, generation.protocol));
     }
+    generation.empty_since = read_nanoseconds<Time>(value);
     return value.ok() ? std::optional{std::move(generation)} : std::nullopt;
 }
 

@@ -3,14 +3,16 @@
 //
 //   key    := int16 2, STRING group
 //   value  := int16 3, STRING protocol type, int32 generation, STRING protocol, STRING leader,
-//             int64 -1, int32 count, member...; a null value: the group is gone
+//             int64 -1, int32 count, member..., int64 the group time (expiry.h) since which the
+//             group is empty, or -1; a null value: the group is gone
 //   member := STRING id, STRING instance or null, STRING client, STRING host,
 //             int32 rebalance timeout in ms, int32 session timeout in ms, BYTES subscription,
 //             BYTES assignment
 //
-// This is the format of Kafka (GroupMetadataKey, GroupMetadataValue). BYTES have an int32 length.
-// A null leader marks a generation without an assignment, whose members must join again.
-// Earlier releases also stored version 1, which lacks the -1 and the instances.
+// This is the format of Kafka (GroupMetadataKey, GroupMetadataValue), which ignores the last field.
+// BYTES have an int32 length. A null leader marks a generation without an assignment, whose members
+// must join again.
+// Earlier releases also stored version 1, which lacks both int64 and the instances.
 #pragma once
 
 #include "broker_core/groups/group.h"

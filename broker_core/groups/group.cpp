@@ -14,7 +14,8 @@ void Group::resume(const Step& step, Generation generation) {
     generation_ = generation.number;
     protocol_type_ = std::move(generation.protocol_type);
     if (generation.members.empty()) {
-        kept_until_ = step.now + step.tuning.empty_retention;
+        empty_since_ = generation.empty_since.value_or(step.group_time);
+        record_ = generation.empty_since ? Record::stored : Record::changed;
         return;
     }
     step.probes.reached(Probe::group_resumed);
@@ -306,7 +307,7 @@ std::size_t Group::remove_if(const Step& step, const std::function<bool(const Me
     state_ = GroupState::empty;
     protocol_.clear();
     leader_.clear();
-    kept_until_ = step.now + step.tuning.empty_retention;
+    empty_since_ = step.group_time;
     return removed;
 }
 
@@ -326,10 +327,6 @@ void Group::refuse_waiting(const Step& step, KafkaError error) {
 }
 
 void Group::on_deadline(const Step& step) {
-    if (state_ == GroupState::empty) {
-        kept_until_ = Time::never();
-        return;
-    }
     for (Member& member : roster_.members()) {
         if (member.store_by <= step.now) {
             step.probes.reached(Probe::generation_not_stored);
@@ -347,9 +344,6 @@ void Group::on_deadline(const Step& step) {
 }
 
 Time Group::next_deadline() const {
-    if (state_ == GroupState::empty) {
-        return kept_until_;
-    }
     Time deadline = Time::never();
     bool all = true;
     for (const Member& member : members()) {

@@ -36,6 +36,7 @@ struct Generation {
     std::string protocol;
     std::string leader;  // empty: there is no assignment, and the members must join again
     std::vector<Member> members;
+    std::optional<Time> empty_since;  // nullopt: it had members, perhaps more than a record holds
 };
 
 /// The id for a consumer that joins without a membership. The group has never had this id.
@@ -74,7 +75,6 @@ public:
     bool take_change();
     void on_stored(const Step& step);
 
-    /// An empty group's deadline is the end of groups.empty_retention, if that is still ahead.
     [[nodiscard]] Time next_deadline() const;
     [[nodiscard]] GroupState state() const { return state_; }
     /// The number of the last generation that began; 0: none has.
@@ -84,6 +84,8 @@ public:
     /// Of the present generation; empty: none is agreed on.
     [[nodiscard]] const std::string& protocol() const { return protocol_; }
     [[nodiscard]] const std::string& leader() const { return leader_; }
+    /// The group time at which its last member went.
+    [[nodiscard]] Time empty_since() const { return empty_since_; }
 
 private:
     enum class Record : std::uint8_t { stored, changed, taken };
@@ -116,7 +118,7 @@ private:
     Record record_ = Record::stored;
     Time settles_at_;                   // a rebalance does not end before
     Time complete_by_ = Time::never();  // while preparing
-    Time kept_until_ = Time::never();   // while empty
+    Time empty_since_;
 };
 
 }  // namespace broker::groups

@@ -4,18 +4,24 @@
 #include "broker_core/base/check.h"
 
 #include <algorithm>
-#include <set>
 
 namespace broker::groups {
+
+std::set<OffsetKey> keys_of(const std::deque<PendingBatch>& pending) {
+    std::set<OffsetKey> keys;
+    for (const PendingBatch& batch : pending) {
+        add_keys(partition::RecordBatchView{batch.bytes}, keys);
+    }
+    return keys;
+}
 
 std::vector<Bytes> OffsetRewrite::next_portion(const OffsetTable& table,
                                                const std::deque<PendingBatch>& pending,
                                                const GroupTuning& tuning) {
     CHECK(!complete_);
-    std::set<OffsetKey> superseded;
+    std::set<OffsetKey> const superseded = keys_of(pending);
     std::uint64_t pending_bytes = 0;
     for (const PendingBatch& batch : pending) {
-        add_keys(partition::RecordBatchView{batch.bytes}, superseded);
         pending_bytes += batch.bytes.size();
     }
     // The copy keeps pace with the commits; otherwise the log would outgrow it.

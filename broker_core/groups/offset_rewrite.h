@@ -8,6 +8,7 @@
 #include "broker_core/groups/offset_table.h"
 
 #include <deque>
+#include <set>
 #include <vector>
 
 namespace broker::groups {
@@ -17,6 +18,9 @@ struct PendingBatch {
     LogIndex index;
     Bytes bytes;
 };
+
+/// The keys whose offsets these batches commit or delete.
+std::set<OffsetKey> keys_of(const std::deque<PendingBatch>& pending);
 
 class OffsetRewrite {
 public:

@@ -3,13 +3,14 @@
 
 #include "broker_core/groups/record_fields.h"
 
-#include <optional>
+#include <algorithm>
 #include <utility>
 
 namespace broker::groups {
 namespace {
 
 constexpr std::int16_t key_version = 1;
+constexpr std::int16_t mark_key_version = INT16_MAX;
 constexpr std::int16_t value_version = 3;
 
 Bytes key_of(std::string_view group, const TopicPartition& of) {
@@ -44,7 +45,7 @@ void add_keys(partition::RecordBatchView batch, std::set<OffsetKey>& keys) {
 
 std::uint64_t record_bytes(std::string_view group, const TopicPartition& of,
                            const CommittedOffset& committed) {
-    constexpr std::uint64_t fixed_bytes = 48;
+    constexpr std::uint64_t fixed_bytes = 64;
     return fixed_bytes + group.size() + of.topic.size() + committed.metadata.size();
 }
 
@@ -67,7 +68,12 @@ bool OffsetTable::apply(partition::RecordBatchView batch) {
     bool whole = true;
     for (partition::Record record; reader.next(record);) {
         ByteReader key{record.key.value_or(ByteSpan{})};
-        if (key.be<std::int16_t>() != key_version) {
+        ByteReader value{record.value.value_or(ByteSpan{})};
+        auto const kind = key.be<std::int16_t>();
+        if (kind == mark_key_version) {
+            group_time_ = std::max(group_time_, Time{value.be<std::int64_t>()});
+        }
+        if (kind != key_version) {
             continue;
         }
         auto [group, of] = read_key(key);
@@ -79,7 +85,6 @@ bool OffsetTable::apply(partition::RecordBatchView batch) {
             erase(group, of);
             continue;
         }
-        ByteReader value{*record.value};
         if (value.be<std::int16_t>() != value_version) {
             whole = false;
             continue;
@@ -89,10 +94,13 @@ bool OffsetTable::apply(partition::RecordBatchView batch) {
         committed.leader_epoch = value.be<std::int32_t>();
         committed.metadata = read_string(value);
         committed.committed_ms = value.be<std::int64_t>();
+        committed.committed_at = read_nanoseconds<Time>(value).value_or(group_time_);
+        committed.retention = read_nanoseconds<Duration>(value);
         if (!value.ok()) {
             whole = false;
             continue;
         }
+        group_time_ = std::max(group_time_, committed.committed_at);
         erase(group, of);
         size_bytes_ += record_bytes(group, of, committed);
         groups_[group].insert_or_assign(std::move(of), std::move(committed));
@@ -126,12 +134,22 @@ void OffsetBatches::commit(std::string_view group, const TopicPartition& of,
     append_be(value, committed.leader_epoch);
     append_string(value, committed.metadata);
     append_be(value, committed.committed_ms);
+    append_be(value, committed.committed_at.nanoseconds());
+    append_nanoseconds(value, committed.retention);
     add(partition::Record{ByteSpan{key}, ByteSpan{value}, committed.committed_ms});
 }
 
 void OffsetBatches::erase(std::string_view group, const TopicPartition& of, std::int64_t now_ms) {
     Bytes const key = key_of(group, of);
     add(partition::Record{ByteSpan{key}, std::nullopt, now_ms});
+}
+
+void OffsetBatches::mark(Time group_time, std::int64_t now_ms) {
+    Bytes key;
+    append_be(key, mark_key_version);
+    Bytes value;
+    append_be(value, group_time.nanoseconds());
+    add(partition::Record{ByteSpan{key}, ByteSpan{value}, now_ms});
 }
 
 std::vector<Bytes> OffsetBatches::take() {

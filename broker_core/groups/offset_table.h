@@ -2,11 +2,14 @@
 // `__consumer_offsets`, where the last record of a key counts.
 //
 //   key   := int16 1, STRING group, STRING topic, int32 partition
-//   value := int16 3, int64 offset, int32 leader epoch, STRING metadata, int64 commit time in ms
+//   value := int16 3, int64 offset, int32 leader epoch, STRING metadata, int64 commit time in ms,
+//            int64 group time of the commit (expiry.h), int64 its own retention or -1, both in ns;
 //            a null value deletes the offset
+//   mark  := the key int16 32767, with the value int64 group time
 //
 // All integers are big-endian, and a STRING is an int16 length with its bytes: the format of
 // Kafka's own topic (OffsetCommitKey, OffsetCommitValue), so that its tools can read this one.
+// Kafka has no marks, and ignores the last two fields.
 #pragma once
 
 #include "broker_core/base/bytes.h"
@@ -18,6 +21,7 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -41,6 +45,8 @@ struct CommittedOffset {
     std::int32_t leader_epoch = -1;
     std::string metadata;
     std::int64_t committed_ms = 0;
+    Time committed_at = {};                  // in group time
+    std::optional<Duration> retention = {};  // that the request named
 
     friend bool operator==(const CommittedOffset&, const CommittedOffset&) = default;
 };
@@ -61,7 +67,6 @@ public:
     /// Applies the records of one batch, in order. Records of other kinds change nothing. Returns
     /// false if one is malformed: it changes nothing either.
     bool apply(partition::RecordBatchView batch);
-    void clear() { *this = OffsetTable{}; }
 
     /// nullptr: the group has committed nothing.
     [[nodiscard]] const OfGroup* find(std::string_view group) const;
@@ -70,12 +75,15 @@ public:
     }
     /// The sum of record_bytes() of all offsets.
     [[nodiscard]] std::uint64_t size_bytes() const { return size_bytes_; }
+    /// The latest one in the records.
+    [[nodiscard]] Time group_time() const { return group_time_; }
 
 private:
     void erase(const std::string& group, const TopicPartition& of);
 
     std::map<std::string, OfGroup, std::less<>> groups_;
     std::uint64_t size_bytes_ = 0;
+    Time group_time_;
 };
 
 /// Collects records for the topic, in batches that are small enough for every limit on their size,
@@ -86,6 +94,7 @@ public:
 
     void commit(std::string_view group, const TopicPartition& of, const CommittedOffset& committed);
     void erase(std::string_view group, const TopicPartition& of, std::int64_t now_ms);
+    void mark(Time group_time, std::int64_t now_ms);
     void add(const partition::Record& record);
     [[nodiscard]] bool empty() const { return batches_.empty() && !open_; }
     /// Completes the last batch and returns all, in order.

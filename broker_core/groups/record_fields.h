@@ -2,6 +2,7 @@
 #pragma once
 
 #include "broker_core/base/bytes.h"
+#include "broker_core/base/time.h"
 
 #include <cstdint>
 #include <optional>
@@ -49,6 +50,19 @@ inline std::optional<std::string> read_nullable_string(ByteReader& reader) {
         return std::nullopt;
     }
     return read_string(reader);
+}
+
+/// A Time or a Duration at the end of a value, in nanoseconds; -1: none.
+template <class Value>
+void append_nanoseconds(Bytes& target, std::optional<Value> value) {
+    append_be(target, value ? value->nanoseconds() : std::int64_t{-1});
+}
+
+/// The values of earlier releases end before it.
+template <class Value>
+std::optional<Value> read_nanoseconds(ByteReader& reader) {
+    std::int64_t const count = reader.remaining() > 0 ? reader.be<std::int64_t>() : -1;
+    return count >= 0 ? std::optional{Value{count}} : std::nullopt;
 }
 
 }  // namespace broker::groups

@@ -98,6 +98,7 @@ struct Answers {
 /// The surroundings of one call to a group, which knows no clock and no connections.
 struct Step {
     Time now;
+    Time group_time;  // expiry.h
     const GroupTuning& tuning;
     Answers& answers;
     Probes& probes;

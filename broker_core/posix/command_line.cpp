@@ -227,6 +227,11 @@ void add_data(CLI::App& app, Words& words, DaemonConfig& config) {
                  "delete records older than this (default 0: never)",
                  [&config](Duration time) { config.tuning.broker.retention_time = time; })
         ->group(group);
+    add_duration(app, "--offsets-retention", 1_ms, longest_retention,
+                 "delete the committed offsets of a consumer group that has had no members and no "
+                 "commit for this long (default 7d)",
+                 [&config](Duration time) { config.tuning.groups.offsets_retention = time; })
+        ->group(group);
 }
 
 void add_limits(CLI::App& app, DaemonConfig& config) {

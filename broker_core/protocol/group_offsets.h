@@ -33,7 +33,7 @@ struct OffsetCommitRequest {
     std::string_view group{};
     std::int32_t generation = -1;  // -1: a consumer that assigns its partitions itself
     std::string_view member{};
-    std::int64_t retention_ms = -1;  // up to v4; ignored: offsets do not expire
+    std::int64_t retention_ms = -1;  // up to v4; -1: the broker's
     List<CommittedTopic> topics{};
     std::optional<std::string_view> instance{};  // from v7; group.instance.id
 

@@ -105,6 +105,8 @@ struct Config {
     /// The recorder writes a leader op whenever leadership may have moved to another broker, so a
     /// crash that leaves the disk intact excuses no loss by itself (J6).
     bool leaders_recorded = false;
+    /// The shortest time after a commit at which its offset may expire; `absent`: none does.
+    std::int64_t offsets_retention_ms = absent;
 
     friend bool operator==(const Config&, const Config&) = default;
 };

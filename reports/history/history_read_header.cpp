@@ -9,7 +9,7 @@ using namespace json_fields;
 
 namespace {
 
-constexpr std::array<std::string_view, 16> config_keys{"acks",
+constexpr std::array<std::string_view, 17> config_keys{"acks",
                                                        "idempotent",
                                                        "unknown",
                                                        "compacted",
@@ -24,7 +24,8 @@ constexpr std::array<std::string_view, 16> config_keys{"acks",
                                                        "reader_stops_at",
                                                        "transactional",
                                                        "as_written",
-                                                       "leaders_recorded"};
+                                                       "leaders_recorded",
+                                                       "offsets_retention_ms"};
 
 /// The key in lower case, without word separators (`_`, `-`, space and `.`).
 std::string normalized_key(std::string_view key) {
@@ -161,6 +162,10 @@ void HistoryReader::read_config(const Json& json) {
         equal_payloads_->as_written = boolean(*found, "as_written");
     }
     read_unknown(json);
+    if (const Json* found = json.find("offsets_retention_ms")) {
+        constexpr std::int64_t century_ms = 3'153'600'000'000;
+        config.offsets_retention_ms = integer_within(*found, "offsets_retention_ms", 0, century_ms);
+    }
     constexpr std::int64_t bound = 1'000'000'000;
     struct Number {
         JsonKey name;

@@ -65,6 +65,7 @@ public:
         not_usual("reader_stops_at", config.reader_stops_at, usual.reader_stops_at);
         not_usual("compacted", config.compacted, usual.compacted);
         not_usual("leaders_recorded", config.leaders_recorded, usual.leaders_recorded);
+        not_usual("offsets_retention_ms", config.offsets_retention_ms, usual.offsets_retention_ms);
         unknown(config.unknown);
         append(R"(}},"ops":{})", history_.ops().size());
         for (const auto& [name, text] :

@@ -176,12 +176,20 @@ Origin GroupOffsets::explain(KeyId key, const OffsetRead& given, Source source, 
 /// A member that finds no offset, or one out of range, begins at the start or the end of the log.
 std::optional<Origin> GroupOffsets::implied_reset(KeyId key, const OffsetRead& read, Source source,
                                                   Progress progress) {
-    const OffsetWrite* const write =
-        source == Source::answer ? nullptr : sealed(key).writes.find_resetting(read);
+    std::uint32_t const op = read.ended;
+    const OffsetRegister& writes = sealed(key).writes;
+    // Whichever commit counts, the coordinator took it no earlier than the last acknowledged one.
+    const OffsetWrite* write = writes.latest(read.began);
+    bool const may_be_gone =
+        write != nullptr && may_have_expired(history_, write->visible_from, op);
+    if (source == Source::answer) {
+        return may_be_gone && read.high == OffsetWrite::unset ? std::optional{Origin{}}
+                                                              : std::nullopt;
+    }
+    write = may_be_gone ? write : writes.find_resetting(read);
     if (write == nullptr) {
         return std::nullopt;
     }
-    std::uint32_t const op = read.ended;
     if (source == Source::reset || read.low == 0) {
         bool const goes_back = progress == Progress::has_received && has_committed(key, op);
         return Origin{{Cause::expired, op}, {Cause::reset_to_earliest, op}, goes_back ? op : 0};

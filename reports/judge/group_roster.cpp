@@ -37,6 +37,14 @@ std::uint32_t take_invocation(const History& history, const History::Op& done,
 
 }  // namespace
 
+bool may_have_expired(const History& history, std::uint32_t since, std::uint32_t now) {
+    std::int64_t const retention_ms = history.config.offsets_retention_ms;
+    std::int64_t const begin = history.ops()[since].time;
+    std::int64_t const end = history.ops()[now].time;
+    return retention_ms != absent &&
+           (begin == absent || end == absent || end >= begin + retention_ms * 1'000'000);
+}
+
 History::Membership membership_of(const History& history, const Call& call) {
     History::Membership const first = history.membership_of(history.ops()[call.began()]);
     History::Membership last = history.membership_of(history.ops()[call.last_op()]);

@@ -69,6 +69,9 @@ private:
     return call.completed == none ? OpType::info : history.ops()[call.completed].type;
 }
 
+/// Whether an offset that was committed no earlier than one op may have expired before another.
+[[nodiscard]] bool may_have_expired(const History& history, std::uint32_t since, std::uint32_t now);
+
 /// The fields of both lines of a call; those of the completion take precedence.
 [[nodiscard]] History::Membership membership_of(const History& history, const Call& call);
 

@@ -71,7 +71,7 @@ private:
         std::uint32_t op;
     };
 
-    /// Whether the commit gives the group an offset that only its deletion removes.
+    /// Whether the commit gives the group an offset that stays until a deletion or expiry.
     [[nodiscard]] bool stays(const Call& call) const {
         const History::Op& done = history_.ops()[call.completed];
         return std::ranges::any_of(
@@ -115,7 +115,8 @@ private:
                                           std::uint32_t now) const {
         if (!history_.config.realtime) {
             return tables_.roster.offsets_lost() != none || !deletions_.empty() ||
-                   !leaves_.empty() || one.join.invoked != none;
+                   !leaves_.empty() || history_.config.offsets_retention_ms != absent ||
+                   one.join.invoked != none;
         }
         const Term& early = one.joined() < other.joined() ? one : other;
         const Term& late = one.joined() < other.joined() ? other : one;
@@ -125,8 +126,9 @@ private:
             return true;
         }
         auto const commit = std::ranges::lower_bound(commits_, since, {}, &Call::completed);
-        if (early.committed < now ||
-            (commit != commits_.begin() && std::prev(commit)->began() >= deleted)) {
+        if ((early.committed < now && !may_have_expired(history_, early.join.began(), now)) ||
+            (commit != commits_.begin() && std::prev(commit)->began() >= deleted &&
+             !may_have_expired(history_, std::prev(commit)->began(), now))) {
             return false;
         }
         // A coordinator forgets a group without offsets as soon as it is empty, and a session may

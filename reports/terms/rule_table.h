@@ -594,7 +594,7 @@ RULE(l7, "L7", liveness, "progress_during_faults", "",
 // the space of the reserve.
 // Batches in flight stay within broker.admission_bytes.
 // Those of one partition stay within its limits.
-// The coordinator rewrites its log of offsets.
+// The coordinator rewrites its log of offsets, and those of empty groups expire.
 // sim/world/memory_rule.h: a broker keeps no state of connections that have ended.
 RULE(l8, "L8", efficiency, "space_returned", "",
      "Disk space and memory stay bounded.",

@@ -3,7 +3,8 @@ brokersim_library(brokersim_oracle brokersim::oracle SIM_HEADERS
         model/entry.cpp model/info_log.cpp model/partition_model.cpp model/producer_order.cpp
         answer_events.cpp event_stream.cpp fact_events.cpp node_records.cpp step_events.cpp
     SOURCES disk/owed_log.cpp disk/proven_frames.cpp disk/replica_files.cpp disk/unparsed_bytes.cpp
-            groups/commit_ledger.cpp groups/generation_rules.cpp groups/group_answers.cpp
+            groups/commit_ledger.cpp groups/expiry_rules.cpp
+            groups/generation_rules.cpp groups/group_answers.cpp
             groups/group_call.cpp groups/group_checks.cpp groups/group_view.cpp
             groups/rebalance_rules.cpp groups/resumed_groups.cpp groups/rewrite_rule.cpp
             invariants/violation.cpp model/leader_lineage.cpp post_mortem/first_difference.cpp

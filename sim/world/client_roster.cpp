@@ -13,9 +13,9 @@ namespace {
 constexpr Duration reader_backoff{100'000'000};
 constexpr Duration drain_backoff{20'000'000};
 
-/// The shortest true time after which a broker may forget an idle producer. Brokers measure it on
-/// their monotonic clocks, which drift, and which several faults may speed up at once.
-Duration shortest_expiry(const RunConfig& config) {
+/// The shortest true time in which a broker may measure `span` on its monotonic clock, which
+/// drifts, and which several faults may speed up at once.
+Duration shortest(const RunConfig& config, Duration span) {
     constexpr std::int64_t million = 1'000'000;
     std::int64_t gain_ppm = 0;
     for (const NodeClock& clock : config.clocks) {
@@ -24,8 +24,12 @@ Duration shortest_expiry(const RunConfig& config) {
     for (const Element& element : config.plan) {
         gain_ppm += std::max(element.ppm, 0);
     }
-    std::int64_t const expiry = config.tuning.broker.producer_expiry.nanoseconds();
-    return Duration{expiry / (million + gain_ppm) * million};
+    return Duration{span.nanoseconds() / (million + gain_ppm) * million};
+}
+
+/// The shortest true time after which a broker may forget an idle producer.
+Duration shortest_expiry(const RunConfig& config) {
+    return shortest(config, config.tuning.broker.producer_expiry);
 }
 
 /// Whether a broker may accept any sequence from a producer that it does not know.
@@ -141,6 +145,15 @@ bool has_admin(const RunConfig& config) {
 }
 
 }  // namespace
+
+std::optional<Duration> shortest_offsets_retention(const RunConfig& config) {
+    Duration const retention = config.tuning.groups.offsets_retention;
+    if (config.members.empty() || retention >= broker::GroupTuning{}.offsets_retention) {
+        return std::nullopt;
+    }
+    // The administrator's commits may name half of it, in whole milliseconds.
+    return shortest(config, Duration{retention.nanoseconds() / 2'000'000 * 1'000'000});
+}
 
 std::uint32_t clients_of(const RunConfig& config) {
     constexpr std::uint32_t own = 2;

@@ -42,5 +42,8 @@ private:
 
 /// How many clients a run has, the harness's own included.
 std::uint32_t clients_of(const RunConfig& config);
+/// The shortest true time after a commit at which a coordinator may let its offset expire; nullopt:
+/// no offset expires in a run.
+std::optional<Duration> shortest_offsets_retention(const RunConfig& config);
 
 }  // namespace brokersim

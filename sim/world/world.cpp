@@ -63,6 +63,9 @@ World::World(const RunConfig& config, const Checks& checks, Trace& trace,
       metrics_{(config.warm_up + config.virtual_time) /
                static_cast<std::int64_t>(MetricsSampler::samples_max)} {
     recorder_.history().config.retention = deletes_records(config_);
+    if (std::optional<Duration> const retention = shortest_offsets_retention(config_)) {
+        recorder_.history().config.offsets_retention_ms = retention->nanoseconds() / 1'000'000;
+    }
     if (config_.queue_capacity > 0) {
         network_.datagrams().limit_queues(config_.queue_capacity);
     }

@@ -198,6 +198,22 @@ void empty_group(Episode& episode) {
     }
 }
 
+/// Leaves a group without members for some sessions, so that its offsets can expire. Meanwhile an
+/// administrator commits, as a consumer without a generation would, and coordinators fail.
+void abandon_group(Episode& episode) {
+    int const sessions = episode.one_of({2, 3, 5});
+    episode.strike_members(episode.one_of({FaultKind::member_leave, FaultKind::member_crash}),
+                           episode.session() * sessions);
+    for (int left = sessions * 2; left > 0; --left) {
+        episode.wait(episode.session() / 4 + episode.draw_moment());
+        if (episode.one_in(3)) {
+            episode.administer(GroupAction::set_offsets);
+        } else if (episode.one_in(3)) {
+            episode.strike_coordinator();
+        }
+    }
+}
+
 /// Strikes the coordinator, often right after it has acknowledged a commit. A member may restart
 /// then, so that it asks the next coordinator for the offsets.
 void fail_over(Episode& episode) {
@@ -226,6 +242,7 @@ constexpr std::array episode_classes = {
     EpisodeClass{"admin", 60, 4, administer},
     EpisodeClass{"empty", 60, 20, empty_group},
     EpisodeClass{"failover", 70, 10, fail_over},
+    EpisodeClass{"abandoned", 30, 40, abandon_group},
 };
 
 /// Draws the times at which the episodes of a class begin: at least one.

@@ -214,6 +214,10 @@ const KnobRow rows[] = {
     {key("broker.request_timeout", duration, 1 * ms, 3'600 * s,
          "upper limit for the timeout of a produce request"),
      BROKERSIM_KNOB(broker.request_timeout), request_rare},
+    {key("broker.message_max_bytes", size, kib, 1'024 * kib,
+         "largest record batch; a group's generation is stored whole up to half of this"),
+     BROKERSIM_KNOB(broker.message_max_bytes),
+     {}},
     {key("broker.shutdown_grace", duration, 0, 3'600 * s,
          "time from the stop signal until the process is killed"),
      BROKERSIM_KNOB(broker.shutdown_grace), zero_rare},
@@ -281,6 +285,11 @@ const KnobRow rows[] = {
     {key("groups.empty_retention", duration, 0, 31'536'000 * s,
          "time for which a group without members and offsets keeps its last generation"),
      BROKERSIM_KNOB(groups.empty_retention),
+     {}},
+    {key("groups.offsets_retention", duration, 1 * ms, 31'536'000 * s,
+         "a committed offset expires once its commit and the group's last member are this long "
+         "ago"),
+     BROKERSIM_KNOB(groups.offsets_retention),
      {}},
 };
 #undef BROKERSIM_KNOB

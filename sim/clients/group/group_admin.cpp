@@ -7,6 +7,7 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <array>
 #include <utility>
 
 namespace brokersim {
@@ -337,6 +338,12 @@ void GroupAdmin::commit(const Job& job, const PartitionOffsets& offsets, const M
     request.generation = as.generation;
     request.member = as.id;
     request.instance = as.instance;
+    if (one_in(2, random)) {  // only versions up to 4 send it
+        std::int64_t const usual_ms =
+            run_.tuning.groups.offsets_retention.nanoseconds() / 1'000'000;
+        std::array const retentions{usual_ms / 2, usual_ms * 2, INT64_MAX};
+        request.retention_ms = retentions.at(random.below(retentions.size()));
+    }
     constexpr std::size_t too_long_bytes = 4097;
     std::string const too_long(too_long_bytes, 'm');
     if (one_in(4, random)) {  // two parts that the coordinator must refuse

@@ -66,11 +66,25 @@ void CommitLedger::on_outcome(const GroupCall& call, std::string_view group, Out
     }
 }
 
+void CommitLedger::allow_expiry(std::string_view group, const LogPlace& place,
+                                const std::function<bool(std::string_view)>& is_old) {
+    for (auto& [partition, writes] : groups_[std::string{group}]) {
+        for (auto at = writes.upper_bound(place); at != writes.begin();) {
+            Write& write = (--at)->second;
+            write.may_expire = write.may_expire || (write.value && is_old(write.value->metadata));
+            if (write.confirmed_at) {
+                break;
+            }
+        }
+    }
+}
+
 void CommitLedger::on_loss() {
     for (auto& [group, partitions] : groups_) {
         for (auto& [partition, writes] : partitions) {
             for (auto& [place, write] : writes) {
                 write.confirmed_at.reset();
+                write.expired_at.reset();
             }
         }
     }
@@ -82,9 +96,10 @@ bool CommitLedger::has_offsets(std::string_view group, const LogPlace& place) co
                auto const writes = std::ranges::subrange{partition.second.begin(),
                                                          partition.second.upper_bound(place)} |
                                    std::views::reverse | std::views::values;
-               auto const last = std::ranges::find_if(
-                   writes, [](const Write& write) { return write.confirmed_at || !write.value; });
-               return last != writes.end() && (*last).value;
+               auto const last = std::ranges::find_if(writes, [](const Write& write) {
+                   return write.confirmed_at || write.may_be_none();
+               });
+               return last != writes.end() && !(*last).may_be_none();
            });
 }
 
@@ -96,7 +111,7 @@ bool CommitLedger::has_offsets_at(std::string_view group, const LogPlace& place)
                    return false;
                }
                const auto& [before, write] = *std::prev(next);
-               return before.term == place.term && write.value && write.confirmed_at;
+               return before.term == place.term && !write.may_be_none() && write.confirmed_at;
            });
 }
 
@@ -128,7 +143,7 @@ void CommitLedger::check(const GroupCall& call, PartitionId partition,
     bool const shows_none = shown.offset.value() < 0;
     auto const is_shown = [&](const Write& write) {
         if (!write.value || shows_none) {
-            return !write.value && shows_none;
+            return write.may_be_none() && shows_none;
         }
         return write.value->offset == shown.offset.value() &&
                write.value->metadata == shown.metadata &&
@@ -140,7 +155,8 @@ void CommitLedger::check(const GroupCall& call, PartitionId partition,
     const Write* floor = nullptr;
     for (auto at = writes.rbegin(); at != writes.rend() && floor == nullptr; ++at) {
         auto& [place, write] = *at;
-        oldest_match = is_shown(write) ? &write : oldest_match;
+        bool const is_gone = write.expired_at && *write.expired_at < call.place.arrival;
+        oldest_match = is_shown(write) && (shows_none || !is_gone) ? &write : oldest_match;
         bool const is_ahead = write.is_acknowledged && write.connection == call.connection &&
                               place.arrival < call.place.arrival;
         if (write.confirmed_at && (*write.confirmed_at < call.place.arrival || is_ahead)) {
@@ -153,11 +169,15 @@ void CommitLedger::check(const GroupCall& call, PartitionId partition,
     }
     if (oldest_match != nullptr) {
         oldest_match->confirmed_at = oldest_match->confirmed_at.value_or(now);
+        if (shows_none && oldest_match->value) {
+            oldest_match->expired_at = oldest_match->expired_at.value_or(now);
+        }
         return;
     }
     bool const was_written =
         shows_none || std::ranges::any_of(writes | std::views::values, is_shown);
-    const char* const id = !was_written ? "G3.foreign" : floor->value ? "G3.older" : "G3.deleted";
+    bool const is_older = was_written && floor->value && !floor->expired_at;
+    const char* const id = !was_written ? "G3.foreign" : is_older ? "G3.older" : "G3.deleted";
     violations_.add(id, call.node, [&] {
         return fmt::format(
             "{} with {} for {} in group {}, {}", call.answered(),
@@ -166,10 +186,9 @@ void CommitLedger::check(const GroupCall& call, PartitionId partition,
                                      shown.metadata.value_or(""), shown.leader_epoch),
             topics_.label(partition), call.group(),
             !was_written ? "which no accepted commit has named"
-            : floor->value
-                ? fmt::format("though the later commit of offset {} (\"{}\") was confirmed",
-                              floor->value->offset, floor->value->metadata)
-                : "though the group's deletion was confirmed");
+            : is_older ? fmt::format("though the later commit of offset {} (\"{}\") was confirmed",
+                                     floor->value->offset, floor->value->metadata)
+                       : "though its deletion or expiry was confirmed");
     });
 }
 

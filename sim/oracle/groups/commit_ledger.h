@@ -3,11 +3,12 @@
 //
 // A write is confirmed once it is acknowledged, or an answer has shown it. An OffsetFetch must show
 // the last write that was confirmed before it arrived, or a later one that was not refused. On one
-// connection, the acknowledgement of an earlier request counts as coming before.
+// connection, the acknowledgement of an earlier request counts as coming before. An answer may also
+// show none in place of a commit that was allowed to expire (expiry_rules.h).
 //
 //   G3.early    a write is acknowledged before its first entry is committed
 //   G3.older    the answer shows an older commit, or none
-//   G3.deleted  it shows a commit from before a confirmed deletion
+//   G3.deleted  it shows a commit from before a confirmed deletion or expiry
 //   G3.deposed  its broker had a successor that could accept commits before the request arrived
 //   G3.foreign  it shows what no accepted commit has said
 #pragma once
@@ -16,6 +17,7 @@
 #include "sim/oracle/invariants/checker.h"
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
 #include <string>
@@ -43,6 +45,10 @@ public:
                     std::uint64_t now);
     void on_fetched(const GroupCall& call, const broker::protocol::OffsetFetchResponse& response,
                     std::uint64_t now);
+    /// The coordinator at this place may have deleted those offsets of the group that `is_old`,
+    /// given their metadata.
+    void allow_expiry(std::string_view group, const LogPlace& place,
+                      const std::function<bool(std::string_view)>& is_old);
     /// After a legal loss no write counts as confirmed.
     void on_loss();
 
@@ -64,6 +70,10 @@ private:
         broker::ConnectionId connection;
         std::optional<std::uint64_t> confirmed_at;
         bool is_acknowledged = false;
+        bool may_expire = false;
+        std::optional<std::uint64_t> expired_at = {};  // an answer has shown that it is gone
+
+        [[nodiscard]] bool may_be_none() const { return !value || may_expire; }
     };
     using Writes = std::map<LogPlace, Write>;
 

@@ -364,7 +364,8 @@ std::string wrong_in(const GroupCall& call, const protocol::DeleteGroupsResponse
         return "other groups than the request names";
     }
     for (const protocol::DeletedGroup& deleted : response.groups) {
-        auto const explains = [&](const GroupView& group) {
+        auto const explains = [&](const CoordinatorView& view) {
+            const GroupView& group = view.group(deleted.group);
             if (!group.members.empty()) {
                 return deleted.error == KafkaError::non_empty_group;
             }
@@ -372,7 +373,7 @@ std::string wrong_in(const GroupCall& call, const protocol::DeleteGroupsResponse
                    (deleted.error == KafkaError::group_id_not_found && !group.exists());
         };
         if (!is_passing(call, deleted.error) &&
-            !in_some(call.views_at_arrival(), deleted.group, explains)) {
+            !in_current(call, call.views_at_arrival(), explains)) {
             return unexplained(deleted.error);
         }
     }

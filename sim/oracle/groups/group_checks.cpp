@@ -37,6 +37,7 @@ GroupChecks::GroupChecks(const Evidence& evidence)
       commits_{evidence, offsets_},
       generations_{evidence, commits_},
       resumed_{evidence, evidence.tuning.broker},
+      expiry_{evidence, commits_},
       brokers_(evidence.topics.brokers()) {}
 
 template <class Text>
@@ -56,6 +57,7 @@ void GroupChecks::on_loss() {
     commits_.on_loss();
     generations_.on_loss();
     resumed_.on_loss();
+    expiry_.on_loss();
 }
 
 void GroupChecks::on(const HistoryReplaced& e) {
@@ -101,6 +103,7 @@ void GroupChecks::on(const RequestArrived& e) {
     broker.arriving = &call;
     if (broker.view->term) {
         commits_.on_arrival(call);
+        expiry_.on_arrival(call);
     }
 }
 
@@ -111,6 +114,12 @@ void GroupChecks::on(const StepHandled& e) {
     }
     if (const auto* const closed = std::get_if<broker::ConnectionClosed>(&e.cause)) {
         on_closed(node, closed->connection, now);
+    }
+    auto const begins_to_lead = [this](const broker::Fact& fact) {
+        return fact.kind == broker::FactKind::became_leader && fact.partition == offsets_;
+    };
+    if (std::ranges::any_of(state.facts(), begins_to_lead)) {
+        leaders_.insert(node);
     }
     if (const auto* const datagram = std::get_if<broker::DatagramReceived>(&e.cause);
         datagram != nullptr && leaders_.contains(datagram->from.value())) {
@@ -143,6 +152,10 @@ void GroupChecks::on(const StepHandled& e) {
             broker.pending_ids.erase(pending);
         }
     }
+    if (LogPlace const place{losses_, broker.view->term.value_or(broker::Term{}), ++clock_};
+        broker.view->term && !is_of_lost_log(place)) {
+        expiry_.on_step(e, *broker.view, place);
+    }
     if (!before->term || before->term != broker.view->term) {
         return;
     }
@@ -151,11 +164,6 @@ void GroupChecks::on(const StepHandled& e) {
     };
     if (std::ranges::any_of(state.facts(), moves_start)) {
         check_rewrite(node, *state.coordinator(), *state.replica(offsets_), evidence_.violations);
-    }
-    if (call != nullptr && call->as<protocol::OffsetCommitRequest>() != nullptr) {
-        // Its group exists only once the commit is stored, but it must not expire meanwhile.
-        std::string const name{call->group()};
-        broker.groups.try_emplace(name, evidence_, tuning_, node, name, before->group(name), now);
     }
     for (auto& [name, rules] : broker.groups) {
         rules.on_step(before->group(name), broker.view->group(name),
@@ -171,9 +179,6 @@ void GroupChecks::on_new_view(std::uint32_t node, const CoordinatorView& before,
     if (is_resumed) {
         broker.groups.clear();
         broker.pending_ids.clear();
-    }
-    if (view.term || view.is_loading) {
-        leaders_.insert(node);
     }
     if (!view.term) {
         return;

@@ -4,6 +4,7 @@
 
 #include "sim/engine/trace.h"
 #include "sim/oracle/groups/commit_ledger.h"
+#include "sim/oracle/groups/expiry_rules.h"
 #include "sim/oracle/groups/generation_rules.h"
 #include "sim/oracle/groups/rebalance_rules.h"
 #include "sim/oracle/groups/resumed_groups.h"
@@ -68,6 +69,7 @@ private:
     CommitLedger commits_;
     GenerationRules generations_;
     ResumedGroups resumed_;
+    ExpiryRules expiry_;
     std::vector<Broker> brokers_;               // by node - 1
     std::map<std::uint32_t, GroupCall> calls_;  // the unanswered ones
     std::set<std::uint32_t> leaders_;           // the nodes that have ever led the offsets

@@ -115,7 +115,7 @@ bool proposes_more(const GroupCall& call, const GroupView& group, const broker::
 RebalanceRules::RebalanceRules(const Evidence& evidence, const broker::GroupTuning& tuning,
                                std::uint32_t node, std::string name, const GroupView& view,
                                Time now)
-    : Checker{evidence}, limits_{tuning}, node_{node}, name_{std::move(name)}, emptied_{now} {
+    : Checker{evidence}, limits_{tuning}, node_{node}, name_{std::move(name)} {
     for (const MemberView& member : view.members) {
         sessions_[member.id] = {
             .earliest_start = now, .latest_start = now, .is_newcomer = false, .is_resumed = true};
@@ -132,9 +132,6 @@ void RebalanceRules::report(const char* id, Text text) {
 void RebalanceRules::on_step(const GroupView& before, const GroupView& after, const GroupCall* call,
                              Time now) {
     violations_.checked(Rule::g5);
-    emptied_ = before.members.empty() ? emptied_ : now;
-    may_have_offsets_ = may_have_offsets_ || after.has_offsets ||
-                        (call != nullptr && call->as<protocol::OffsetCommitRequest>() != nullptr);
     if (&before == &after && call == nullptr) {
         check_timeouts(after, now);
         return;
@@ -423,10 +420,6 @@ void RebalanceRules::check_timeouts(const GroupView& group, Time now) {
                     is_silent ? "whose session is over" : "which has sent no SyncGroup in time");
             });
         }
-    }
-    if (group.has_record && group.members.empty() && !may_have_offsets_ &&
-        now > emptied_ + limits_.empty_retention) {
-        report("G5.kept", [] { return "keeps the generation, without members or offsets"; });
     }
     if (group.state != GroupState::preparing) {
         return;

@@ -3,8 +3,7 @@
 //
 //   G5.admitted   a member appears or changes, and no JoinGroup says so
 //   G5.removed    a member goes before its session or a rebalance timeout is over
-//   G5.kept       a member stays beyond its session, or owes its SyncGroup beyond the timeout; a
-//                 group without members and offsets stays beyond groups.empty_retention
+//   G5.kept       a member stays beyond its session, or owes its SyncGroup beyond the timeout
 //   G5.needless   a rebalance begins though members and subscriptions are the same
 //   G5.missing    they change, or the leader asks for a rebalance, and none begins
 //   G5.early      a generation forms without the JoinGroup of a member
@@ -77,10 +76,8 @@ private:
     std::string name_;
     std::map<std::string, Session, std::less<>> sessions_;  // by member id
     Time began_;                                            // the present rebalance
-    Time overdue_from_;  // its timeout runs from here at the latest
-    Time settles_at_;    // it does not end before
-    Time emptied_;
-    bool may_have_offsets_ = false;
+    Time overdue_from_;          // its timeout runs from here at the latest
+    Time settles_at_;            // it does not end before
     Duration shortest_timeout_;  // bounds of the rebalance timeout, as members come and go
     Duration longest_timeout_;
 };

@@ -22,6 +22,9 @@ std::size_t record_bytes_of(const GroupView& group) {
 }  // namespace
 
 bool ResumedGroups::restores(const GroupView& resumed, const GroupView& former) const {
+    if (!resumed.exists() && former.members.empty()) {
+        return true;  // the generation may expire in the coordinator's first step
+    }
     bool const is_stable = resumed.state == GroupState::stable;
     auto const is_restored = [&](const MemberView& member) {
         const MemberView* const was = former.find(member.id);

@@ -212,6 +212,49 @@ TEST_CASE("generations: a group without offsets is forgotten after a while", "[b
     CHECK(state_at(2) == "Dead");
 }
 
+TEST_CASE("expiry: offsets age only once the last member has gone", "[broker]") {
+    Tuning tuning = test::immediate_groups();
+    tuning.groups.offsets_retention = 4_s;
+    MemberBench bench{tuning};
+    REQUIRE(bench.assign(1).error == KafkaError::none);
+    protocol::OffsetCommitRequest commit = MemberBench::to_commit(5);
+    commit.generation = bench.joined.generation;
+    commit.member = bench.joined.member;
+    bench.ask(1, commit, 6, protocol::decode_offset_commit_response);
+    bench.pass(10_s);
+    REQUIRE(bench.leave(1) == KafkaError::none);
+
+    bench.pass(3_s);
+    CHECK(bench.committed(1).offset == Offset{5});
+    bench.pass(2_s);
+    CHECK(bench.committed(1).offset == Offset{-1});
+    CHECK(bench.node(1).coordinator()->groups().empty());
+    bench.fail_over();
+    CHECK(bench.committed(2).offset == Offset{-1});
+}
+
+TEST_CASE("expiry: a commit of version 2 to 4 may name its retention", "[broker]") {
+    Tuning tuning = test::immediate_groups();
+    tuning.groups.offsets_retention = 4_s;
+    test::GroupBench bench{tuning};
+    bench.serve_groups(1);
+    for (auto const& [group, retention_ms] : {std::pair<const char*, std::int64_t>{"short", 1000},
+                                              {"usual", -1},
+                                              {"endless", INT64_MAX}}) {
+        protocol::OffsetCommitRequest commit = MemberBench::to_commit(5, group);
+        commit.retention_ms = retention_ms;
+        bench.ask(1, commit, 2, protocol::decode_offset_commit_response);
+    }
+
+    bench.pass(2_s);
+    CHECK(bench.committed(1, "short").offset == Offset{-1});
+    CHECK(bench.committed(1, "usual").offset == Offset{5});
+    bench.fail_over();
+    bench.pass(4_s);
+    CHECK(bench.committed(2, "usual").offset == Offset{-1});
+    CHECK(bench.committed(2, "endless").offset == Offset{5});
+}
+
 TEST_CASE("generations: they outlive rewrites of the log", "[broker]") {
     MemberBench bench;
     REQUIRE(bench.assign(1).error == KafkaError::none);

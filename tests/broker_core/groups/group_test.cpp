@@ -353,7 +353,6 @@ TEST_CASE("groups: leaving takes effect at once", "[groups]") {
     CHECK(bench.heartbeat(old[1]) == KafkaError::rebalance_in_progress);
     CHECK(bench.leave({old[1].member}) == KafkaError::none);
     CHECK(bench.group().state() == GroupState::empty);
-    bench.pass(601_s);
     CHECK(bench.coordinator.next_deadline() == Time::never());
 }
 

@@ -1,6 +1,7 @@
 // Tests of the table of committed offsets, and of its copy to the end of the log.
 #include "broker_core/base/random.h"
-#include "broker_core/groups/offset_rewrite.h"
+#include "broker_core/groups/coordinator.h"
+#include "broker_core/groups/record_fields.h"
 
 #include <catch2/catch.hpp>
 
@@ -37,6 +38,38 @@ TEST_CASE("groups: the table of offsets is what the records add up to", "[groups
                             std::vector<partition::Record>{{as_bytes("k"), as_bytes("v"), 0}});
     CHECK(table.apply(partition::RecordBatchView{batch}));  // of another kind
     CHECK(table.groups().size() == 1);
+}
+
+TEST_CASE("groups: an offset of an earlier release begins to age at the upgrade", "[groups]") {
+    Bytes key;
+    append_be(key, std::int16_t{1});
+    append_string(key, "g");
+    append_string(key, "orders");
+    append_be(key, std::int32_t{0});
+    Bytes value;
+    append_be(value, std::int16_t{3});
+    append_be(value, std::int64_t{5});
+    append_be(value, std::int32_t{-1});
+    append_string(value, "");
+    append_be(value, std::int64_t{1000});  // committed in 1970
+    Bytes batch;
+    partition::encode_batch(batch, {},
+                            std::vector<partition::Record>{{ByteSpan{key}, ByteSpan{value}, 1000}});
+    Probes probes;
+    Coordinator coordinator{1, {}, probes};
+    REQUIRE(coordinator.offsets().apply(partition::RecordBatchView{batch}));
+    Time const upgrade = Time{} + 1'000'000_s;
+    coordinator.resume(upgrade);
+    auto const is_kept_after = [&](Duration time) {
+        for (const Bytes& made : coordinator.expire(upgrade + time, 2'000'000'000'000, {})) {
+            REQUIRE(coordinator.offsets().apply(partition::RecordBatchView{made}));
+        }
+        return coordinator.offsets().find("g") != nullptr;
+    };
+
+    CHECK(is_kept_after(0_s));
+    CHECK(is_kept_after(604'800_s - 1_ns));
+    CHECK(!is_kept_after(604'800_s));
 }
 
 TEST_CASE("groups: many offsets become several small batches", "[groups]") {

@@ -134,18 +134,32 @@ TEST_CASE("brokerd: a wrong value is refused with its flag and what is allowed",
 }
 
 TEST_CASE("brokerd: flags set the tuning and the addresses", "[posix]") {
-    Parsed const parsed = parse({"--topic",           "orders:4",
-                                 "--retention-time",  "7d",
-                                 "--retention-bytes", "1GiB",
-                                 "--segment-bytes",   "32MiB",
-                                 "--memory",          "128MiB",
-                                 "--message-bytes",   "2097152",
-                                 "--request-timeout", "500ms",
-                                 "--producer-expiry", "1h",
-                                 "--group-window",    "0",
-                                 "--listen",          "[::]:9092",
-                                 "--listen-brokers",  "0.0.0.0:9093",
-                                 "--advertise",       "broker.example:19092"});
+    Parsed const parsed = parse({"--topic",
+                                 "orders:4",
+                                 "--retention-time",
+                                 "7d",
+                                 "--retention-bytes",
+                                 "1GiB",
+                                 "--segment-bytes",
+                                 "32MiB",
+                                 "--memory",
+                                 "128MiB",
+                                 "--message-bytes",
+                                 "2097152",
+                                 "--request-timeout",
+                                 "500ms",
+                                 "--producer-expiry",
+                                 "1h",
+                                 "--offsets-retention",
+                                 "2h",
+                                 "--group-window",
+                                 "0",
+                                 "--listen",
+                                 "[::]:9092",
+                                 "--listen-brokers",
+                                 "0.0.0.0:9093",
+                                 "--advertise",
+                                 "broker.example:19092"});
 
     INFO(parsed.printed);
     REQUIRE(parsed.config);
@@ -157,6 +171,7 @@ TEST_CASE("brokerd: flags set the tuning and the addresses", "[posix]") {
     CHECK(tuning.broker.request_timeout == 500_ms);
     CHECK(tuning.wal.group_window == Duration{});
     CHECK(tuning.broker.producer_expiry == 3'600_s);
+    CHECK(tuning.groups.offsets_retention == 7'200_s);
     // One budget for the requests in work, for the four partitions, and for the process itself.
     std::uint64_t const records = 4 * hot_buffer_share(tuning.broker, 4);
     CHECK(2 * tuning.broker.admission_bytes + records < 120ULL << 20U);

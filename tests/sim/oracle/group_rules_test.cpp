@@ -221,6 +221,24 @@ TEST_CASE_METHOD(Groups, "G3: a deletion holds until a legal loss", "[oracle]") 
     CHECK(broken() == (is_lost ? "" : "G3.deleted"));
 }
 
+TEST_CASE_METHOD(Groups, "G3: an offset that has expired does not return", "[oracle]") {
+    end(commit(5));
+    commits.allow_expiry(billing, next_place(), [](std::string_view) { return true; });
+    show(fetch(), 5);
+    show(fetch(), -1);
+    CHECK(broken().empty());
+    show(fetch(), 5);
+    CHECK(broken() == "G3.deleted");
+}
+
+TEST_CASE_METHOD(Groups, "G3: the expiry of an offset does not excuse the next one", "[oracle]") {
+    end(commit(5));
+    commits.allow_expiry(billing, next_place(), [](std::string_view) { return true; });
+    end(commit(6));
+    show(fetch(), -1);
+    CHECK(broken() == "G3.older");
+}
+
 TEST_CASE_METHOD(Rebalances, "G5: a member goes when its session ends", "[oracle]") {
     beat("b", 300_ms);
     beat("a", 900_ms);
