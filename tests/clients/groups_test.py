@@ -105,7 +105,7 @@ class TestGroups:
     def test_offset_fetch_at_the_former_coordinator(self):
         client("kcat").produce(self.cluster.brokers, "orders", 7, 1, "-p", "0")
         former = self.first_coordinator()
-        consumer = self.consumer("idle")
+        consumer = self.consumer("idle", "client.software.name=karafka")
         time.sleep(2)  # it connects to its coordinator, and then sends nothing
         self.cluster.processes[former].send_signal(signal.SIGSTOP)
         wait_for("the next coordinator", lambda: sum(self.elections().values()) > 1)

@@ -235,6 +235,9 @@ void GroupAdmin::send_wrong_join(const Job& job, broker::Random& random) {
         .protocols = {{protocol_name(run_.groups[job.group].assignor), {}}}};
     std::string_view const other_assignor =
         protocol_name(other_than(run_.groups[job.group].assignor));
+    constexpr std::uint64_t sent_max_bytes = 1 << 20;
+    std::uint64_t const list_max_bytes = run_.tuning.groups.member_list_max_bytes;
+    Bytes subscription;
     constexpr std::uint64_t mistakes = 7;
     switch (random.below(mistakes)) {
         case 0:
@@ -252,6 +255,14 @@ void GroupAdmin::send_wrong_join(const Job& job, broker::Random& random) {
         case 4:  // an assignor that no member offers, or only some
             request.protocols[0].name = one_in(2, random) ? "custom" : other_assignor;
             break;
+        case 5:
+            if (list_max_bytes <= sent_max_bytes) {
+                subscription.resize(list_max_bytes + 1);
+                request.protocols[0].metadata = subscription;
+                request.instance = "large";  // so that it need not learn its id first
+                break;
+            }
+            [[fallthrough]];
         default:
             request.member = "stranger";
             request.instance = job.member.instance;

@@ -246,6 +246,7 @@ void RebalanceRules::check_admissions(const GroupView& before, const GroupView& 
         }
         if (&member != joiner || !has_settings_of(member, *call) ||
             after.protocol_type != join->protocol_type ||
+            member.protocols.front().metadata.size() > limits_.member_list_max_bytes ||
             after.find_instance(member.instance) != (member.instance ? &member : nullptr)) {
             report("G5.admitted", [&] {
                 return fmt::format("holds member {} with settings that no JoinGroup allows",

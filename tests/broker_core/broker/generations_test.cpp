@@ -228,7 +228,7 @@ TEST_CASE("expiry: offsets age only once the last member has gone", "[broker]") 
     CHECK(bench.committed(1).offset == Offset{5});
     bench.pass(2_s);
     CHECK(bench.committed(1).offset == Offset{-1});
-    CHECK(bench.node(1).coordinator()->groups().empty());
+    CHECK(bench.probe(Probe::group_expired) == 1);
     bench.fail_over();
     CHECK(bench.committed(2).offset == Offset{-1});
 }
@@ -249,7 +249,8 @@ TEST_CASE("expiry: a commit of version 2 to 4 may name its retention", "[broker]
     bench.pass(2_s);
     CHECK(bench.committed(1, "short").offset == Offset{-1});
     CHECK(bench.committed(1, "usual").offset == Offset{5});
-    bench.fail_over();
+    bench.kill(1);
+    bench.serve_groups(2);
     bench.pass(4_s);
     CHECK(bench.committed(2, "usual").offset == Offset{-1});
     CHECK(bench.committed(2, "endless").offset == Offset{5});

@@ -84,7 +84,7 @@ TEST_CASE("groups: an empty group takes a commit without a generation from anyon
     Bench bench;
     CHECK(bench.coordinator.may_commit(bench.now, "g", {"former", -1}) == KafkaError::none);
     CHECK(bench.coordinator.may_commit(bench.now, "g", {"former", 1}) ==
-          KafkaError::unknown_member_id);
+          KafkaError::illegal_generation);
 }
 
 TEST_CASE("groups: a resumed group asks its members for their other protocols", "[groups]") {
