@@ -10,6 +10,9 @@
 #include <csignal>
 #include <cstdlib>
 #include <utility>
+#ifdef __GLIBC__
+#include <malloc.h>
+#endif
 
 namespace broker::posix {
 namespace {
@@ -24,6 +27,16 @@ Instant instant_now() {
     using std::chrono::duration_cast, std::chrono::nanoseconds;
     return Instant{Time{duration_cast<nanoseconds>(monotonic).count()},
                    Time{duration_cast<nanoseconds>(wall).count()}};
+}
+
+/// By itself glibc returns only the end of the heap, so the memory of expired offsets would stay.
+void maybe_trim_heap([[maybe_unused]] Time& due) {
+#ifdef __GLIBC__
+    if (Time const now = instant_now().monotonic; now >= due) {
+        ::malloc_trim(std::size_t{4} << 20U);
+        due = now + 2_s;
+    }
+#endif
 }
 
 class EventLoop {
@@ -85,7 +98,9 @@ private:
             return false;
         }
         bool admits_clients = false;
+        Time trim_at;
         while (!node().over()) {
+            maybe_trim_heap(trim_at);
             take_signal();
             bool const busy = handle_pending();
             if (!admits_clients && server_->admits_clients()) {
