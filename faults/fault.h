@@ -35,7 +35,7 @@ using broker::Time;
     X(suspend, process, "a machine is suspended; its monotonic clock stops or runs on")            \
     X(slow_cpu, process, "each step of a broker takes extra time, and later events queue")         \
     X(late_timer, process, "timers of a broker fire late")                                         \
-    X(memory_limit, process, "a broker has little memory for produce requests")                    \
+    X(memory_limit, process, "a broker has little memory for produce requests and fetches")        \
     X(start_conflict, process, "a process dies, and its address is still in use at the restart")   \
     X(clock_skew, clock, "the wall clock of a machine is wrong by a fixed time")                   \
     X(clock_drift, clock, "both clocks of a machine run too fast or too slow")                     \

@@ -38,6 +38,9 @@ public:
 
     [[nodiscard]] bool empty() const { return begin_ == end_; }
     [[nodiscard]] std::size_t size() const { return static_cast<std::size_t>(end_ - begin_); }
+    [[nodiscard]] std::size_t capacity() const {
+        return static_cast<std::size_t>(memory_end_ - memory_);
+    }
 
     [[nodiscard]] T* begin() { return begin_; }
     [[nodiscard]] const T* begin() const { return begin_; }
@@ -123,9 +126,6 @@ private:
 
     static constexpr std::size_t capacity_min = 4;
 
-    [[nodiscard]] std::size_t capacity() const {
-        return static_cast<std::size_t>(memory_end_ - memory_);
-    }
     /// Moves the items to the start of the memory, which doubles if they fill half of it. So each
     /// item moves a constant number of times in the long run.
     [[gnu::noinline]] void make_room() {

@@ -159,8 +159,8 @@ namespace broker {
     X(group_offsets_rewritten, "the log of committed offsets was rewritten")                       \
     X(group_record_unknown, "the log of committed offsets held a record of unknown kind")          \
     X(retry_demanded, "an unknown producer began past sequence 0, and had to retry")               \
-    X(producer_resumed, "a leader accepted an unknown producer past sequence 0")                   \
-    X(batch_behind_refused, "an unknown producer must send a refused batch again first")           \
+    X(producer_resumed, "a retired producer, or an unknown one, went on past sequence 0")          \
+    X(batch_behind_refused, "a known producer must send an earlier batch again first")             \
     X(space_refused_sync, "a sync found no space, so the log wrote its frames again")              \
     X(space_borrowed, "waiting entries took space from the disk's reserve")                        \
     X(group_resumed, "a new coordinator took over the members of a group")                         \
@@ -174,7 +174,8 @@ namespace broker {
     X(instance_replaced, "a new process took the place of a static member")                        \
     X(offset_fetch_hung_up, "a broker closed a connection to redirect an OffsetFetch")             \
     X(snapshot_superseded, "a leader's snapshot replaced one that still waited for the disk")      \
-    X(offset_expired, "a coordinator deleted an offset of a group that had no members for long")
+    X(offset_expired, "a coordinator deleted an offset of a group that had no members for long")   \
+    X(fetch_lacked_room, "a fetch waited for the memory of its response")
 // clang-format on
 
 enum class Probe : std::uint8_t {

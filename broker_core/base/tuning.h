@@ -109,7 +109,8 @@ struct BrokerTuning {
     Duration retention_time{};          // the same
     bool strict_unknown_producer = true;
     Duration producer_expiry = 86'400_s;
-    std::uint32_t idle_producers = 1000;  // that a partition remembers although they expired
+    std::uint32_t idle_producers = 1000;       // that a partition remembers although they expired
+    std::uint32_t retired_producers = 20'000;  // older ones, of which it keeps the last sequence
     // Offsets count records, once all brokers that hold the partition can do so. That is permanent.
     // false: control entries take an offset, too, and brokers of the first release can read the
     // log.

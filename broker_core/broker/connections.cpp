@@ -5,6 +5,7 @@
 #include "broker_core/protocol/produce.h"
 
 #include <algorithm>
+#include <utility>
 
 namespace broker {
 
@@ -33,6 +34,7 @@ void Connections::open_deferred_slot(const ClientRequest& request) {
     Connection& entry = connections_[request.connection];
     entry.slots.back().is_deferred = true;
     append(entry.slots.back().frame, request.body);
+    hold(request.connection, slot, {.requests_bytes = request.body.size()});
     if (slot == entry.first) {
         due_.push_back({request.connection, slot});
     }
@@ -44,22 +46,45 @@ Connections::DueSlot Connections::take_due() {
     return due;
 }
 
-void Connections::set_waiting(ConnectionId connection, bool waiting) {
+void Connections::set_waiting(ConnectionId connection, std::size_t bytes) {
     auto at = connections_.find(connection);
     if (at == connections_.end()) {
-        if (!waiting) {
+        if (bytes == 0) {
             return;
         }
         at = connections_.emplace(connection, Connection{}).first;
     }
-    at->second.waiting = waiting;
+    at->second.waiting_bytes = bytes;
     update_reading(connection, at->second);
 }
 
+void Connections::hold(ConnectionId connection, std::uint64_t slot, const Network::Held& held) {
+    Connection& entry = connections_.at(connection);
+    set_held(entry, entry.slots[slot - entry.first], held);
+    tell_held(connection, entry);
+}
+
+void Connections::set_held(Connection& connection, Slot& slot, const Network::Held& held) {
+    Network::Held const former = std::exchange(slot.held, held);
+    connection.held.working_bytes += held.working_bytes - former.working_bytes;
+    connection.held.responses_bytes += held.responses_bytes - former.responses_bytes;
+    connection.held.requests_bytes += held.requests_bytes - former.requests_bytes;
+}
+
+void Connections::tell_held(ConnectionId id, Connection& connection) {
+    Network::Held held = connection.held;
+    held.working_bytes += connection.waiting_bytes;
+    held.requests_bytes += connection.slots.capacity() * sizeof(Slot);
+    if (std::exchange(connection.told, held) != held) {
+        network_.hold(id, held);
+    }
+}
+
 void Connections::update_reading(ConnectionId id, Connection& connection) {
+    tell_held(id, connection);
     bool const full =
         connection.slots.size() >= pipelined_max_ || connection.fetches >= fetches_max;
-    bool const read = !full && !connection.waiting;
+    bool const read = !full && connection.waiting_bytes == 0;
     if (read == connection.read) {
         return;
     }
@@ -89,9 +114,18 @@ void Connections::answer(ConnectionId connection, std::uint64_t slot, Bytes fram
         return;
     }
     found->frame = std::move(frame);
-    found->answered = true;
+    complete(connection, *found);
+}
+
+void Connections::complete(ConnectionId id, Slot& slot) {
+    slot.answered = true;
     --unanswered_;
-    flush(connection, connections_.find(connection)->second);
+    Connection& connection = connections_.find(id)->second;
+    if (&slot != &connection.slots.front()) {
+        std::size_t const results_bytes = slot.produce.capacity() * sizeof(ProduceResult);
+        set_held(connection, slot, {.responses_bytes = slot.frame.capacity() + results_bytes});
+    }
+    flush(id, connection);
 }
 
 std::uint64_t Connections::end_part(const wal::ProducePart& part, protocol::KafkaError error,
@@ -113,9 +147,7 @@ std::uint64_t Connections::end_part(const wal::ProducePart& part, protocol::Kafk
     result.admitted_bytes = 0;
     if (slot->produce_open == 0) {
         encode_produce(*slot);
-        slot->answered = true;
-        --unanswered_;
-        flush(part.connection, connections_.find(part.connection)->second);
+        complete(part.connection, *slot);
     }
     return released;
 }
@@ -141,6 +173,8 @@ void Connections::encode_produce(Slot& slot) {
 
 void Connections::flush(ConnectionId id, Connection& connection) {
     while (!connection.slots.empty() && connection.slots.front().answered) {
+        set_held(connection, connection.slots.front(), {});
+        tell_held(id, connection);  // first, or the response would count twice
         network_.respond(id, std::move(connection.slots.front().frame));
         connection.fetches -= connection.slots.front().is_fetch ? 1U : 0U;
         connection.slots.pop_front();
@@ -148,6 +182,9 @@ void Connections::flush(ConnectionId id, Connection& connection) {
         if (!connection.slots.empty() && connection.slots.front().is_deferred) {
             due_.push_back({id, connection.first});
         }
+    }
+    if (connection.slots.empty()) {
+        connection.slots = {};  // an idle connection holds nothing
     }
     update_reading(id, connection);
 }
@@ -180,7 +217,8 @@ std::uint64_t Connections::forget(ConnectionId connection) {
 
 std::uint64_t Connections::drop_slots(Connection& connection, Slot* first) {
     std::uint64_t released = 0;
-    for (const Slot* slot = first; slot != connection.slots.end(); ++slot) {
+    for (Slot* slot = first; slot != connection.slots.end(); ++slot) {
+        set_held(connection, *slot, {});
         unanswered_ -= slot->answered ? 0U : 1U;
         connection.fetches -= slot->is_fetch ? 1U : 0U;
         for (const ProduceResult& result : slot->produce) {

@@ -60,6 +60,7 @@ struct Slot {
     std::uint32_t produce_open = 0;      // parts without a result yet
     Bytes frame;                         // the complete response, once known
     std::optional<PartitionId> starved;  // of a fetch: the partition to serve first
+    Network::Held held;                  // for the request, beyond this slot itself
     bool answered = false;
     bool is_fetch = false;
     bool is_deferred = false;  // until it is answered, `frame` holds the body of the request
@@ -89,9 +90,11 @@ public:
     /// Returns the slot, or nullptr if the connection is closed or the slot is answered. Valid
     /// until the next call that answers, closes or opens a slot.
     Slot* find(ConnectionId connection, std::uint64_t slot);
-    /// Marks a connection as having a request that waits for admission; it is not read meanwhile.
-    /// waiting = false is ignored if the connection is unknown, since it may have been closed.
-    void set_waiting(ConnectionId connection, bool waiting);
+    /// The size of a request that waits for admission; the connection is not read meanwhile.
+    /// 0: none, which is ignored if the connection is unknown, since it may have been closed.
+    void set_waiting(ConnectionId connection, std::size_t bytes);
+    /// What an unanswered request keeps in memory from now on. Requires that find() has its slot.
+    void hold(ConnectionId connection, std::uint64_t slot, const Network::Held& held);
     /// Names the partition that later fetches of an open connection serve first.
     void set_starved(ConnectionId connection, std::optional<PartitionId> partition) {
         connections_.at(connection).starved = partition;
@@ -137,16 +140,22 @@ public:
 private:
     struct Connection {
         Fifo<Slot> slots;
-        std::uint64_t first = 0;    // number of slots.front()
-        std::uint32_t fetches = 0;  // among the slots
-        bool waiting = false;       // one of its requests waits for admission
-        bool read = true;           // the state last passed to Network::read()
+        std::uint64_t first = 0;        // number of slots.front()
+        std::uint32_t fetches = 0;      // among the slots
+        std::size_t waiting_bytes = 0;  // of its request that waits for admission
+        Network::Held held;             // the sum of its slots
+        Network::Held told;             // last passed to Network::hold()
+        bool read = true;               // the state last passed to Network::read()
         std::optional<PartitionId> starved;
     };
 
     static constexpr std::uint32_t fetches_max = 4;
 
+    /// Tells the network what the connection holds, and whether to read it.
     void update_reading(ConnectionId id, Connection& connection);
+    void tell_held(ConnectionId id, Connection& connection);
+    static void set_held(Connection& connection, Slot& slot, const Network::Held& held);
+    void complete(ConnectionId id, Slot& slot);
 
     void flush(ConnectionId id, Connection& connection);
     /// Removes the slots from `first` on; returns their admitted bytes.

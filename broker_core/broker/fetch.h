@@ -3,13 +3,15 @@
 // New records are served from memory, older ones from the log files. A fetch that needs the files
 // waits for the disk reads of all partitions that this node still leads. It is then evaluated
 // again, since the records may be deleted by then. In the same way, a fetch beyond the end of the
-// log waits for proof that this node still leads.
+// log waits for proof that this node still leads, and one with records waits until the network has
+// memory for its response.
 #pragma once
 
 #include "broker_core/broker/connections.h"
 #include "broker_core/broker/disk_reads.h"
 #include "broker_core/broker/node_env.h"
 #include "broker_core/broker/replica_set.h"
+#include "broker_core/env/event.h"
 #include "broker_core/protocol/fetch.h"
 
 #include <optional>
@@ -32,8 +34,8 @@ struct WatchedPartition {
     std::int64_t room_bytes = 0;  // left of the limit for this partition
 };
 
-/// A fetch that waits: for new records until its deadline, or for disk reads and leadership
-/// proofs, which always complete or fail.
+/// A fetch that waits: for new records until its deadline, or for disk reads, leadership proofs
+/// and memory, which always come or fail.
 struct ParkedFetch {
     ConnectionId connection;
     std::uint64_t slot = 0;
@@ -46,8 +48,12 @@ struct ParkedFetch {
     /// so the next one waits until `missing_bytes` more are committed, or a partition is full.
     std::vector<WatchedPartition> watched;
     std::int64_t missing_bytes = 0;
+    std::size_t claimed_bytes = 0;  // for the present attempt and its disk reads
+    bool lacks_room = false;        // until RoomFreed
 
-    [[nodiscard]] bool waits() const { return reads.in_flight() > 0 || proofs.in_flight() > 0; }
+    [[nodiscard]] bool waits() const {
+        return lacks_room || reads.in_flight() > 0 || proofs.in_flight() > 0;
+    }
 };
 
 class Fetches {
@@ -58,6 +64,7 @@ public:
     void on_fetch(Instant now, const ClientRequest& request, const protocol::FetchRequest& fetch);
     /// Answers the parked fetches that wait no longer.
     void serve_parked(Time now);
+    void on_room(Time now, const RoomFreed& room);
 
     // These only take note; the responses leave in serve_parked().
     /// A high watermark, a leadership or the existence of a partition has changed.
@@ -76,6 +83,10 @@ private:
     /// Answers the fetch if possible; returns whether it did. last: do not wait for more records.
     bool serve_fetch(Time now, ParkedFetch& fetch, const protocol::FetchRequest& request,
                      bool last);
+    /// The same for a parked fetch.
+    bool serve_again(Time now, ParkedFetch& fetch);
+    /// The fetch goes on waiting: tells its connection what it keeps meanwhile.
+    void hold(ParkedFetch& fetch);
     /// Counts the newly committed records. Returns whether another attempt would still find too
     /// few.
     bool still_lacks_records(ParkedFetch& fetch);
@@ -90,7 +101,7 @@ private:
         all,      // every record up to the high watermark: the fetch may wait for more
         some,     // more records are available (the response is full or a segment ended), or the
                   // partition has an error: the response leaves without waiting
-        not_yet,  // a disk read or a leadership proof is pending
+        not_yet,  // a disk read, a leadership proof or memory is pending
     };
     /// room: the maximum size of the whole response in bytes.
     Gathered answer_partition(Time now, ParkedFetch& fetch, const protocol::FetchPartition& asked,

@@ -102,7 +102,6 @@ bool NodeParts::route(Instant now, const ClientRequest& request) {
 
 bool NodeParts::answer_api_versions(ClientRequest request) {
     std::int16_t const version = request.header.api_version;
-    produce.on_api_versions(request.connection, version);
     if (!protocol::offers(protocol::ApiKey::api_versions, version)) {
         request.header.api_version = 0;  // the one that every client reads (KIP-511)
         connections.respond(request, protocol::unsupported_api_versions());
@@ -167,7 +166,7 @@ void NodeParts::deliver(Replica& replica) {
 }
 
 void NodeParts::forget_requests(ConnectionId connection) {
-    produce.forget(connection);
+    admission.forget(connection);
     fetches.forget(connection);
     lookups.forget(connection);
     group_log.forget(connection);

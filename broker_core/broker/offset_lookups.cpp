@@ -91,6 +91,8 @@ void OffsetLookups::on_list_offsets(Instant now, const ClientRequest& request,
         return;
     }
     lookup.request.assign(request.body.begin(), request.body.end());
+    connections_.hold(lookup.connection, lookup.slot,
+                      {.requests_bytes = sizeof lookup + lookup.request.size()});
     parked_.push_back(std::move(lookup));
 }
 

@@ -29,7 +29,6 @@ OutcomeMeaning meaning_of(Outcome outcome) {
             return {Fate::not_appended, KafkaError::invalid_required_acks};
         case Outcome::transactional:
             return {Fate::not_appended, KafkaError::invalid_request};
-        case Outcome::retry_demanded:  // clients retry after this code, and know the fate
         case Outcome::too_few_replicas:
             return {Fate::not_appended, KafkaError::not_enough_replicas};
         case Outcome::disk_full:
@@ -46,8 +45,6 @@ OutcomeMeaning meaning_of(Outcome outcome) {
             return {Fate::not_appended, KafkaError::out_of_order_sequence_number};
         case Outcome::fenced:
             return {Fate::not_appended, KafkaError::invalid_producer_epoch};
-        case Outcome::unknown_producer:
-            return {Fate::not_appended, KafkaError::unknown_producer_id};
         case Outcome::unsupported_version:
             return {Fate::not_appended, KafkaError::unsupported_version};
         case Outcome::internal_topic:

@@ -36,10 +36,8 @@ enum class Outcome : std::uint8_t {
     invalid_record,
     out_of_order,
     fenced,
-    unknown_producer,
     unsupported_version,  // of the produce request
     internal_topic,       // only the broker itself writes to it
-    retry_demanded,       // see overtake_guard.h
 };
 
 struct OutcomeMeaning {

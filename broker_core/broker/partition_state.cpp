@@ -15,7 +15,7 @@ constexpr std::int64_t format_2 = -2;  // where format 1 has the log start, whic
 partition::ProducerStateOptions producer_options(const BrokerTuning& tuning) {
     return {tuning.strict_unknown_producer ? partition::UnknownProducer::strict
                                            : partition::UnknownProducer::permissive,
-            tuning.producer_expiry, tuning.idle_producers};
+            tuning.producer_expiry, tuning.idle_producers, tuning.retired_producers};
 }
 
 Bytes encode_partition_state(const PartitionState& state) {

@@ -9,7 +9,6 @@
 #include "broker_core/broker/connections.h"
 #include "broker_core/broker/node_env.h"
 #include "broker_core/broker/outcome.h"
-#include "broker_core/broker/overtake_guard.h"
 #include "broker_core/broker/replica_set.h"
 #include "broker_core/protocol/init_producer_id.h"
 #include "broker_core/protocol/produce.h"
@@ -24,16 +23,8 @@ class Produce {
 public:
     Produce(const NodeEnv& env, ReplicaSet& replicas, Connections& connections,
             Admission& admission)
-        : env_{env},
-          replicas_{replicas},
-          connections_{connections},
-          admission_{admission},
-          overtake_guard_{env.tuning.broker, env.probes} {}
+        : env_{env}, replicas_{replicas}, connections_{connections}, admission_{admission} {}
 
-    /// The version of that request tells how the client retries (overtake_guard.h).
-    void on_api_versions(ConnectionId connection, std::int16_t version) {
-        overtake_guard_.on_api_versions(connection, version);
-    }
     void on_init_producer_id(Instant now, const ClientRequest& request,
                              const protocol::InitProducerIdRequest& init);
     void on_produce(Instant now, const ClientRequest& request,
@@ -48,8 +39,6 @@ public:
     void end_part(const wal::ProducePart& part, Outcome outcome, const BatchOffsets& place = {});
     /// The disk has failed: no further acknowledgement leaves, and every open part ends.
     void fail_all();
-    /// The connection is closed.
-    void forget(ConnectionId connection);
 
 private:
     /// How long the client waits for the response, at most broker.request_timeout.
@@ -70,7 +59,6 @@ private:
     ReplicaSet& replicas_;
     Connections& connections_;
     Admission& admission_;
-    OvertakeGuard overtake_guard_;
     std::vector<ConnectionId> closed_;
     std::uint32_t producer_ids_ = 0;  // handed out by this incarnation
 };

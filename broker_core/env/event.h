@@ -35,6 +35,11 @@ struct ConnectionClosed {
     ConnectionId connection;
 };
 
+/// Network::claim() has failed for this connection, and may succeed in this step.
+struct RoomFreed {
+    ConnectionId connection;
+};
+
 /// The deadline that next_deadline() returned has passed.
 struct DeadlineReached {};
 
@@ -89,6 +94,6 @@ struct MemoryLimited {
 };
 
 using Event = std::variant<DatagramReceived, RequestReceived, ConnectionClosed, DeadlineReached,
-                           StopRequested, DiskDone, AdminRequested, MemoryLimited>;
+                           StopRequested, DiskDone, AdminRequested, MemoryLimited, RoomFreed>;
 
 }  // namespace broker

@@ -4,6 +4,7 @@
 #include "broker_core/base/bytes.h"
 #include "broker_core/base/ids.h"
 
+#include <cstddef>
 #include <cstdint>
 
 namespace broker {
@@ -28,6 +29,19 @@ public:
     /// yes.
     enum class Reading : std::uint8_t { no, yes };
     virtual void read(ConnectionId connection, Reading reading) = 0;
+    /// Asks for the memory of a response with records. false: a RoomFreed event follows, unless the
+    /// connection ends. The claim lasts while hold() or the unsent response account for it.
+    virtual bool claim(ConnectionId /*connection*/, std::size_t /*bytes*/) { return true; }
+    /// What the node keeps in memory for a connection.
+    struct Held {
+        std::size_t working_bytes = 0;    // wait for the node itself: for admission, or its disk
+        std::size_t responses_bytes = 0;  // wait behind an unanswered request
+        std::size_t requests_bytes = 0;   // all else
+
+        friend bool operator==(const Held&, const Held&) = default;
+    };
+    /// Replaces the former amounts. A host that lacks memory may end any connection at once.
+    virtual void hold(ConnectionId /*connection*/, const Held& /*held*/) {}
     /// Whether connections to this peer have failed for seconds. A hint for the metadata of
     /// clients; replication does not depend on it.
     [[nodiscard]] virtual bool is_unreachable(BrokerId /*peer*/) const { return false; }

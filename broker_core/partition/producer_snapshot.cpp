@@ -1,22 +1,20 @@
 // The producer table in a snapshot: its bytes, and a decoder that believes none of them.
 //
-//   table    := int64 log time, ms; int32 producer count; producer*     ordered by id
+//   table    := int64 -2; int64 log time, ms; int32 count; producer*    ordered by id
+//               int32 count; retired*                                   oldest first
 //   producer := int64 id; int16 epoch; int64 last use, ms; int32 sequence numbers known to be used;
 //               int8 batch count, 1 to 5; batch*
 //   batch    := int32 first sequence, int32 last sequence, int64 first offset, int64 last offset,
 //               int64 timestamp, ms                                     oldest first
+//   retired  := int64 id; int16 epoch; int32 last sequence; int32 sequence numbers known to be used
 //
-// Big-endian, as the batches beside it. Example: an empty table at log time 1 is
-// 00 00 00 00 00 00 00 01 00 00 00 00.
+// Big-endian, as the batches beside it.
 //
-// Earlier versions took log time from the timestamps of records, so an old snapshot may hold any
-// value from 0 to INT64_MAX, and does not tell how long a producer was idle. The decoder recognises
-// such a snapshot by a log time outside the range that marks reach, and counts every producer as
-// used at that moment. Such a broker may have forgotten producers. One of this version that folds
-// the same entries itself makes the same table, but knows that it has forgotten none.
-//
-// A table that has forgotten a producer is written with all its times later by forgotten_shift_ms:
-// brokers of the first release, which compare these times with each other only, read it as well.
+// Format 1, which is only read, begins with the log time and has no retired producers. The first
+// release took log time from the timestamps of records, so that its snapshots do not tell how long
+// a producer was idle. Their log time lies outside the range that marks reach, and the decoder
+// counts every producer as used at that moment. Later releases added forgotten_shift_ms to all
+// times of a table that had forgotten a producer.
 #include "broker_core/base/check.h"
 #include "broker_core/partition/producer_state.h"
 
@@ -25,6 +23,8 @@
 namespace broker::partition {
 
 namespace {
+
+constexpr std::int64_t format_2 = -2;
 
 /// Marks never add up to this much: it would take 73 million years.
 constexpr std::int64_t log_time_end_ms = INT64_MAX / 2;
@@ -88,36 +88,39 @@ std::optional<ProducerEntry> decode_entry(ByteReader& reader, Offset end) {
 
 void ProducerState::encode(Bytes& target) const {
     CHECK(producers_.size() <= std::size_t{INT32_MAX});
-    std::int64_t const shift_ms = has_forgotten_ ? forgotten_shift_ms : 0;
-    append_be(target, log_time_ms_ + shift_ms);
+    append_be(target, format_2);
+    append_be(target, log_time_ms_);
     append_be(target, static_cast<std::int32_t>(producers_.size()));
     for (const auto& [id, entry] : producers_) {
         append_be(target, id.value());
         append_be(target, entry.epoch().value());
-        append_be(target, entry.last_use_ms() + shift_ms);
+        append_be(target, entry.last_use_ms());
         append_be(target, entry.known());
         append_be(target, static_cast<std::uint8_t>(entry.batches().size()));
         for (const ProducerBatch& batch : entry.batches()) {
             encode_batch_of(target, batch);
         }
     }
-}
-
-void ProducerState::begin_log_time() {
-    has_forgotten_ = true;
-    log_time_ms_ = log_time_begin_ms;
-    oldest_use_bound_ms_ = log_time_begin_ms;
-    for (auto& [id, entry] : producers_) {
-        entry.set_last_use(log_time_begin_ms);
+    append_be(target, static_cast<std::uint32_t>(retired_.size()));
+    for (const ProducerPosition& position : retired_) {
+        append_be(target, position.id.value());
+        append_be(target, position.epoch.value());
+        append_be(target, position.last_sequence.value());
+        append_be(target, position.known);
     }
 }
 
-void ProducerState::shift_back() {
-    has_forgotten_ = true;
-    log_time_ms_ -= forgotten_shift_ms;
-    oldest_use_bound_ms_ -= forgotten_shift_ms;
+void ProducerState::convert_times() {
+    bool const is_marked = log_time_ms_ >= log_time_begin_ms && log_time_ms_ <= log_time_end_ms;
+    std::int64_t const shift_ms =
+        log_time_ms_ >= log_time_begin_ms + forgotten_shift_ms ? forgotten_shift_ms : 0;
+    auto const converted = [&](std::int64_t time_ms) {
+        return is_marked ? time_ms - shift_ms : log_time_begin_ms;
+    };
+    log_time_ms_ = converted(log_time_ms_);
+    oldest_use_bound_ms_ = converted(oldest_use_bound_ms_);
     for (auto& [id, entry] : producers_) {
-        entry.set_last_use(entry.last_use_ms() - forgotten_shift_ms);
+        entry.set_last_use(converted(entry.last_use_ms()));
     }
 }
 
@@ -126,7 +129,8 @@ Result<ProducerState> ProducerState::decode(ByteSpan bytes, LogIndex last, Offse
     auto const corrupt = fail(ErrorCode::corrupt, "partition: producer snapshot");
     ProducerState state{options};
     ByteReader reader{bytes};
-    state.log_time_ms_ = reader.be<std::int64_t>();
+    auto const first = reader.be<std::int64_t>();
+    state.log_time_ms_ = first == format_2 ? reader.be<std::int64_t>() : first;
     auto const count = reader.be<std::int32_t>();
     if (count < 0 || state.log_time_ms_ < 0) {
         return corrupt;
@@ -145,13 +149,22 @@ Result<ProducerState> ProducerState::decode(ByteSpan bytes, LogIndex last, Offse
         state.oldest_use_bound_ms_ = std::min(state.oldest_use_bound_ms_, entry->last_use_ms());
         previous = id;
     }
-    if (!reader.ok() || reader.remaining() != 0) {
-        return corrupt;
+    if (first != format_2) {
+        state.convert_times();
     }
-    if (state.log_time_ms_ < log_time_begin_ms || state.log_time_ms_ > log_time_end_ms) {
-        state.begin_log_time();
-    } else if (state.log_time_ms_ >= log_time_begin_ms + forgotten_shift_ms) {
-        state.shift_back();
+    for (auto left = first == format_2 ? reader.be<std::uint32_t>() : 0; left > 0; --left) {
+        ProducerPosition& position = state.retired_.emplace_back();
+        position.id = ProducerId{reader.be<std::int64_t>()};
+        position.epoch = ProducerEpoch{reader.be<std::int16_t>()};
+        position.last_sequence = Sequence{reader.be<std::int32_t>()};
+        position.known = reader.be<std::uint32_t>();
+        if (!reader.ok() || position.id < ProducerId{0} || position.epoch < ProducerEpoch{0} ||
+            position.last_sequence < Sequence{0} || position.known > sequences_known_max) {
+            return corrupt;
+        }
+    }
+    if (!reader.ok() || reader.remaining() != 0 || state.log_time_ms_ > log_time_end_ms) {
+        return corrupt;
     }
     state.last_index_ = last;
     state.stable_ = last;

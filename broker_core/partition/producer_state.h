@@ -26,15 +26,19 @@
 // was idle for nine eighths of the expiry in log time, which is never before it was idle for the
 // expiry. Kafka compares the broker's clock with the producer's last use in the same way.
 //
-// Expired producers stay in the table while they are few, since many clients cannot go on from the
-// answer that their producer is unknown. Beyond idle_max the table forgets those that were idle for
-// the longest time. A permissive table lets an unknown producer begin at any sequence, as Kafka
-// does since 2.5. A strict table concludes that an earlier batch is missing; once it has forgotten
-// a producer it cannot tell, and the leader must find out (broker/overtake_guard.h).
+// A producer that the table does not know must begin at sequence 0. Any other batch may have
+// overtaken an earlier one, which an append would leave out of order forever (KAFKA-15591) and
+// which librdkafka would report as delivered. Many clients cannot go on after that refusal, so the
+// table remembers expired producers as long as it can, the oldest with the least:
 //
-// An expired producer may restart at sequence 0 under the same epoch, once that batch is older than
-// the five in the table; until then the batch counts as a retry. A late retry of the first batch
-// looks like such a restart and is stored again, so the expiry must exceed the delivery timeout.
+//     in use --> idle: the last five batches --> retired: epoch and last sequence --> forgotten
+//                (the newest idle_max)           (the newest retired_max)
+//
+// A permissive table lets an unknown producer begin at any sequence, as Kafka does since 2.5.
+//
+// An expired producer may restart at sequence 0 under the same epoch, as in Kafka, unless that
+// batch is among the five in the table. A late retry of the first batch looks like such a restart
+// and is stored again, so the expiry must exceed the delivery timeout.
 // Source: KIP-98, KIP-360; Kafka ProducerStateManager and ProducerAppendInfo.
 #pragma once
 
@@ -49,6 +53,7 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <deque>
 #include <map>
 #include <optional>
 #include <span>
@@ -64,10 +69,8 @@ inline constexpr std::uint32_t sequences_known_max = std::uint32_t{1} << 30U;
 /// The most that one mark of the producer clock may say: the range of a clock in nanoseconds.
 inline constexpr std::int64_t clock_elapsed_max_ms = INT64_MAX / 1'000'000;
 
-/// Log time before the first mark. Only differences have a meaning, but earlier versions raised log
-/// time to the timestamp of every record. This value is above any timestamp that a client means, so
-/// such a broker expires no producer at once when it reads a snapshot of this version; and a
-/// snapshot with a lower log time is known to be one of theirs.
+/// Log time before the first mark. Only differences have a meaning. A stored snapshot with a lower
+/// log time took it from the timestamps of records (producer_snapshot.cpp).
 inline constexpr std::int64_t log_time_begin_ms = INT64_MAX / 4;
 
 /// What is remembered of one appended batch.
@@ -115,15 +118,25 @@ private:
     ProducerEpoch epoch_;
 };
 
+/// How far a producer has come. This is all that the table keeps of a retired one.
+struct ProducerPosition {
+    ProducerId id;
+    Sequence last_sequence;
+    std::uint32_t known = 0;  // as in ProducerEntry
+    ProducerEpoch epoch;
+
+    friend bool operator==(const ProducerPosition&, const ProducerPosition&) = default;
+};
+
 /// What a batch is against the table, with the Kafka code of its answer.
 enum class ProducerVerdict : unsigned char {
     append,            // new: append it
+    resume,            // the same past sequence 0, of a retired or unknown producer
     duplicate,         // exactly one of the last five: answer its offsets, append nothing
     duplicate_older,   // appended before the last five: success without an offset, (46)
     out_of_order,      // a gap, before the first known batch too; a new epoch not from 0, (45)
     invalid_epoch,     // fenced by a newer epoch, (47)
-    unknown_producer,  // perhaps expired, and not starting at 0, (59): only with idle_max 0
-    maybe_forgotten,   // the same otherwise: append it if the client has no earlier batch left
+    unknown_producer,  // new or forgotten, and not starting at 0, (45)
 };
 
 const char* name_of(ProducerVerdict verdict);
@@ -146,16 +159,15 @@ struct ProducedRange {
 
 /// The range of a batch of an idempotent producer. Requires: batch.has_producer().
 [[nodiscard]] ProducedRange range_of(RecordBatchView batch);
-/// Whether both are of one producer and epoch, and `earlier` was numbered before `later`.
-[[nodiscard]] bool precedes(const ProducedRange& earlier, const ProducedRange& later);
 
-/// Whether an unknown producer may begin at any sequence, even if none was ever forgotten.
+/// Whether an unknown producer may begin at any sequence.
 enum class UnknownProducer : unsigned char { strict, permissive };
 
 struct ProducerStateOptions {
     UnknownProducer unknown_producer = UnknownProducer::strict;
     Duration expiry = Duration{std::int64_t{24} * 3600 * 1'000'000'000};
-    std::uint32_t idle_max = 1000;  // expired producers in the table
+    std::uint32_t idle_max = 1000;  // expired producers in producers()
+    std::uint32_t retired_max = 20'000;
 
     /// The time that a leader lets pass between two marks of the producer clock.
     [[nodiscard]] std::int64_t clock_interval_ms() const;
@@ -171,7 +183,8 @@ public:
     /// What `range` is against this table. Changes nothing, so that a batch that is refused later
     /// leaves no trace (KAFKA-6683).
     [[nodiscard]] ProducerCheck check(const ProducedRange& range) const;
-    [[nodiscard]] bool knows(ProducerId id) const { return producers_.contains(id); }
+    /// nullopt: the producer is new or forgotten.
+    [[nodiscard]] std::optional<ProducerPosition> position_of(ProducerId id) const;
 
     /// Folds in one data batch that was appended at `base_offset`: its producer is used now, and
     /// producers that were idle for too long expire. A control batch changes nothing. Whatever the
@@ -207,8 +220,8 @@ public:
         return producers_.size() > producers_.count(id);
     }
     [[nodiscard]] std::int64_t log_time_ms() const { return log_time_ms_; }
-    /// Whether a producer that is not in the table may have been there.
-    [[nodiscard]] bool has_forgotten() const { return has_forgotten_; }
+    /// Oldest first. A position is outdated if its producer appears later, or in producers().
+    [[nodiscard]] const std::deque<ProducerPosition>& retired() const { return retired_; }
     /// The last entry that was folded in.
     [[nodiscard]] LogIndex last_index() const { return last_index_; }
     /// The last entry that cannot be truncated: the mark of keep_up_to().
@@ -230,15 +243,14 @@ public:
     /// Equal tables give equal answers from then on; undo log and marks do not count.
     friend bool operator==(const ProducerState& left, const ProducerState& right) {
         return left.producers_ == right.producers_ && left.log_time_ms_ == right.log_time_ms_ &&
-               left.has_forgotten_ == right.has_forgotten_;
+               left.retired_ == right.retired_;
     }
 
 private:
     /// One change: what stood there before the entry was applied.
     struct Undo {
-        Undo(LogIndex index, ProducerId producer, const ProducerEntry* state, std::int64_t time_ms,
-             bool forgotten)
-            : entry{index}, id{producer}, log_time_before_ms{time_ms}, had_forgotten{forgotten} {
+        Undo(LogIndex index, ProducerId producer, const ProducerEntry* state, std::int64_t time_ms)
+            : entry{index}, id{producer}, log_time_before_ms{time_ms} {
             if (state != nullptr) {
                 before.emplace(*state);
             }
@@ -248,25 +260,25 @@ private:
         ProducerId id;                        // -1: only the log time changed
         std::optional<ProducerEntry> before;  // empty: the producer was unknown
         std::int64_t log_time_before_ms;
-        bool had_forgotten;
+        bool retires = false;
+        std::optional<ProducerPosition> forgotten;  // to make room for the producer that retires
     };
 
     void advance(LogIndex entry);
     void remember(ProducerId id, const ProducerEntry* before);
     void push_batch(const ProducedRange& range, const ProducerBatch& batch);
-    /// The producer is new, or forgets the batches of its old epoch.
-    void begin_epoch(const ProducedRange& range, const ProducerBatch& batch);
+    /// The producer is new or was retired, or forgets the batches of its old epoch.
+    void begin_entry(const ProducedRange& range, const ProducerBatch& batch);
     void expire();
-    /// Log time begins anew, and every producer counts as used now.
-    void begin_log_time();
-    /// The times of a snapshot whose table had forgotten a producer.
-    void shift_back();
+    void retire(ProducerId id);
+    /// Converts the times of a snapshot of format 1.
+    void convert_times();
 
     ProducerStateOptions options_;
     std::int64_t idle_limit_ms_;  // of options_
     std::map<ProducerId, ProducerEntry> producers_;
     std::int64_t log_time_ms_ = log_time_begin_ms;
-    bool has_forgotten_ = false;
+    std::deque<ProducerPosition> retired_;
     LogIndex last_index_;
     LogIndex stable_;
     LogIndex skipped_;  // the last entry whose changes may be missing from undo_

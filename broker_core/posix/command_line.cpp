@@ -252,14 +252,14 @@ void add_limits(CLI::App& app, DaemonConfig& config) {
                  [&config](Duration time) { config.tuning.broker.request_timeout = time; })
         ->group(group);
     add_duration(app, "--producer-expiry", 1_ms, longest_retention,
-                 "idempotent producers that were idle for longer are forgotten (default 1d), but "
-                 "not the newest thousand of each partition",
+                 "idempotent producers that were idle for longer expire (default 1d); the newest "
+                 "21,000 of each partition can still go on",
                  [&config](Duration time) { config.tuning.broker.producer_expiry = time; })
         ->group(group);
     app.add_flag_callback(
            "--strict-sequences", [&config] { config.tuning.broker.strict_unknown_producer = true; },
-           "an idempotent producer that a partition does not know must begin at sequence 0, unless "
-           "the partition has forgotten producers (default)")
+           "an idempotent producer that a partition does not know must begin at sequence 0 "
+           "(default)")
         ->group(group);
     app.add_flag_callback(
            "--any-first-sequence",

@@ -70,8 +70,8 @@ int serve(const DaemonConfig& config) {
     }
     (*disk)->failures().report_to([&log](const std::string& line) { log.write(line); });
     // Before the server starts, so that a busy port leaves the directory as it was.
-    Result<std::unique_ptr<SocketNetwork>> const network =
-        SocketNetwork::open(BrokerId{config.id}, config.brokers, config.listening);
+    Result<std::unique_ptr<SocketNetwork>> const network = SocketNetwork::open(
+        BrokerId{config.id}, config.brokers, config.listening, network_memory(config));
     if (!network) {
         return refuse(log, "", network.error());
     }

@@ -139,7 +139,7 @@ private:
         }
     }
 
-    /// Logs a host name once when it is lost, and a lack of descriptors once a minute.
+    /// Logs a host name once when it is lost, and each shortage once a minute.
     void report_network() {
         std::vector<BrokerId> missing = network_.not_found();
         for (BrokerId const broker : missing) {
@@ -153,6 +153,12 @@ private:
             log_.say(
                 "too many open files: new clients cannot connect; raise the limit of the process");
             next_shortage_report_ = instant_now().monotonic + 60_s;
+        }
+        if (network_.evictions() > evictions_ && instant_now().monotonic >= next_eviction_report_) {
+            evictions_ = network_.evictions();
+            log_.say("short of memory: closes connections that stall or hold the most, {} so far",
+                     evictions_);
+            next_eviction_report_ = instant_now().monotonic + 60_s;
         }
     }
 
@@ -222,6 +228,8 @@ private:
     bool was_asked_to_stop_ = false;  // by another signal than SIGHUP
     std::vector<BrokerId> not_found_;
     Time next_shortage_report_;
+    std::uint64_t evictions_ = 0;  // that it has logged
+    Time next_eviction_report_;
 };
 
 }  // namespace

@@ -10,7 +10,9 @@ namespace broker::posix {
 namespace {
 
 constexpr std::uint64_t mib = 1ULL << 20U;
-constexpr std::uint64_t process_bytes = 12 * mib;     // without partitions and requests
+constexpr std::uint64_t process_bytes = 12 * mib;  // without partitions and requests
+constexpr std::uint64_t request_bytes_max =
+    16 * mib;  // one of them may exceed the connections' part
 constexpr std::uint64_t buffer_least = 64ULL << 10U;  // newest records of one partition
 
 /// After a crash, a start reads the last file of each partition: together at most 512 MiB, as long
@@ -25,6 +27,14 @@ std::uint64_t fitted_segment(const DaemonConfig& config) {
 /// written, and in the disk's operation.
 std::uint64_t for_requests(std::uint64_t memory) {
     return std::min(64 * mib, memory / 4);
+}
+
+std::uint64_t for_partitions_least(const DaemonConfig& config) {
+    return partitions_formed(config) * (config.tuning.broker.replica_bytes + buffer_least);
+}
+
+std::uint64_t memory_of(const DaemonConfig& config) {
+    return std::max(config.memory_bytes, memory_needed(config));
 }
 
 }  // namespace
@@ -48,19 +58,25 @@ Tuning machine_tuning() {
 }
 
 std::uint64_t memory_needed(const DaemonConfig& config) {
-    std::uint64_t const held =
-        process_bytes +
-        partitions_formed(config) * (config.tuning.broker.replica_bytes + buffer_least);
+    std::uint64_t const held = process_bytes + for_partitions_least(config);
     std::uint64_t const least = held + held / 3 + 1;  // a quarter may go to requests
     return (least / mib + 1) * mib;
+}
+
+NetworkMemory network_memory(const DaemonConfig& config) {
+    return {.connections_bytes = memory_of(config) / 4 - 2 * mib,
+            .datagram_bytes = config.tuning.broker.message_max_bytes + mib};
 }
 
 Tuning fitted_tuning(const DaemonConfig& config) {
     Tuning tuning = config.tuning;
     tuning.wal.segment_bytes = config.segment_bytes.value_or(fitted_segment(config));
-    std::uint64_t const memory = std::max(config.memory_bytes, memory_needed(config));
+    std::uint64_t const memory = memory_of(config);
     tuning.broker.admission_bytes = for_requests(memory) / 2;
-    tuning.broker.shared_memory_bytes = memory - for_requests(memory) - process_bytes;
+    std::uint64_t const others = process_bytes + for_requests(memory) +
+                                 network_memory(config).connections_bytes + request_bytes_max;
+    tuning.broker.shared_memory_bytes =
+        std::max(memory - std::min(memory, others), for_partitions_least(config));
     tuning.broker.hot_buffer_bytes = tuning.broker.shared_memory_bytes;  // only its share limits it
     bool const by_time =
         tuning.broker.retention_time != Duration{} ||

@@ -8,6 +8,7 @@
 namespace broker::posix {
 
 struct DaemonConfig;
+struct NetworkMemory;
 
 /// Partitions that were formed with a replica on this broker; at least 1.
 std::uint64_t partitions_formed(const DaemonConfig& config);
@@ -17,6 +18,9 @@ Tuning machine_tuning();
 
 /// The least --memory that the partitions of this broker work with.
 std::uint64_t memory_needed(const DaemonConfig& config);
+
+/// The part of --memory that is for connections.
+NetworkMemory network_memory(const DaemonConfig& config);
 
 /// The tuning of the configuration, with its memory shared out among the partitions of this broker,
 /// and with compaction that keeps up with its retention.

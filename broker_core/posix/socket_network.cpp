@@ -3,9 +3,9 @@
 
 #include "broker_core/base/check.h"
 #include "broker_core/posix/descriptors.h"
-#include "broker_core/protocol/frame.h"
 
 #include <algorithm>
+#include <array>
 #include <cerrno>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
@@ -16,13 +16,19 @@
 namespace broker::posix {
 namespace {
 
-constexpr std::size_t frame_bytes_max = 16 << 20;  // of a request, or a datagram
 // Unsent bytes; beyond this, datagrams are dropped.
 constexpr std::size_t link_bytes_max = 32 << 20;
 // Unsent bytes; beyond this, the requests of a client wait.
-constexpr std::size_t client_bytes_max = 256 << 10;
-// Read from a peer in one turn: its link carries the records of all its clients, and heartbeats.
-constexpr std::size_t peer_read_ahead_bytes = 2 << 20;
+constexpr std::size_t client_bytes_max = 64 << 10;
+// A request up to this size needs no claim, so that heartbeats and metadata never wait.
+constexpr std::size_t short_request_bytes = 1 << 10;
+// While memory is tight, a client whose requests hold more than this is not read.
+constexpr std::size_t crowding_bytes = 4 << 10;
+// Read in one turn. The link of a peer carries the records of all its clients, and heartbeats.
+constexpr std::size_t client_turn_bytes = 64 << 10;
+constexpr std::size_t peer_turn_bytes = 2 << 20;
+// The longest wait while claims wait, and the most of a turn's work that is held against a client.
+constexpr Duration stall_tick = 10_ms;
 constexpr std::chrono::milliseconds reconnect_after{100};
 constexpr std::chrono::seconds unreachable_after{3};
 constexpr std::chrono::milliseconds accept_after{100};  // an error such as too many open files
@@ -34,10 +40,6 @@ constexpr std::chrono::milliseconds link_timeout{5'000};
 constexpr int keepalive_idle_s = 60;
 constexpr int keepalive_interval_s = 10;
 constexpr int keepalive_probes = 6;
-
-/// The first bytes from a broker. Read as the length of a Kafka frame they mean 1.6 GB.
-constexpr std::uint32_t greeting = 0x62726b31;  // "brk1"
-constexpr std::size_t greeting_bytes = 8;       // including its id
 
 void set_option(int socket, int level, int name, int value) {
     ::setsockopt(socket, level, name, &value, sizeof value);
@@ -57,28 +59,14 @@ void append_datagram(Stream& stream, ByteSpan datagram) {
 
 }  // namespace
 
-bool SocketNetwork::Connection::is_backed_up() const {
-    return stream.unsent() > client_bytes_max;
-}
-
 bool SocketNetwork::Connection::accepts_input() const {
-    return reading && !stream.ended && !closing && !is_backed_up() &&
-           stream.unread().size() <= frame_bytes_max;
+    return reading && !closing && !is_crowding && !frame_waits &&
+           stream.unsent() < client_bytes_max;
 }
 
-bool SocketNetwork::Connection::wants_more() const {
-    if (!greeted) {
-        return false;  // it may not be admitted
-    }
-    if (peer != BrokerId{} && stream.unread().size() < peer_read_ahead_bytes) {
-        return true;
-    }
-    auto const frame = protocol::next_frame(stream.unread(), frame_bytes_max);
-    bool const is_incomplete = frame && !*frame;
-    return is_incomplete && !long_request;
-}
-
-SocketNetwork::SocketNetwork(BrokerId self, const std::vector<Address>& brokers) : self_{self} {
+SocketNetwork::SocketNetwork(BrokerId self, const std::vector<Address>& brokers,
+                             NetworkMemory memory)
+    : self_{self}, memory_{memory.connections_bytes}, datagram_bytes_{memory.datagram_bytes} {
     for (const Address& broker : brokers) {
         links_.emplace_back(broker);
         if (links_.size() != self.value()) {
@@ -89,10 +77,11 @@ SocketNetwork::SocketNetwork(BrokerId self, const std::vector<Address>& brokers)
 
 Result<std::unique_ptr<SocketNetwork>> SocketNetwork::open(BrokerId self,
                                                            const std::vector<Address>& brokers,
-                                                           const ListenAddresses& listening) {
+                                                           const ListenAddresses& listening,
+                                                           NetworkMemory memory) {
     CHECK(self.value() >= 1);
     CHECK(self.value() <= brokers.size());
-    std::unique_ptr<SocketNetwork> network{new SocketNetwork{self, brokers}};
+    std::unique_ptr<SocketNetwork> network{new SocketNetwork{self, brokers, memory}};
     if (network->poller_.descriptor() < 0) {
         return fail(ErrorCode::io_error, "network: no descriptor for epoll");
     }
@@ -143,14 +132,10 @@ void SocketNetwork::limit_connections(std::size_t most) {
     connections_max_ = most;
     std::size_t clients = 0;
     for (auto& [id, connection] : connections_) {
-        bool const is_client = connection.port != Port::brokers && connection.peer == BrokerId{};
+        bool const is_client =
+            connection.port != Port::brokers && connection.reader.peer() == BrokerId{};
         if (is_client && connection.stream.descriptor >= 0 && ++clients > most) {
-            // The buffers stay, as the node may be reading a frame. next() reports the end.
-            ::close(std::exchange(connection.stream.descriptor, -1));
-            connection.interest = {};
-            connection.stream.ended = true;
-            ready_.insert(id);
-            changed_.push_back(id);
+            abort(id);
         }
     }
 }
@@ -222,55 +207,118 @@ void SocketNetwork::connect(Link& link) {
     }
 }
 
-void SocketNetwork::drop(Link& link) {
-    link.down_since = link.down_since.value_or(Clock::now());
-    link.stream.close();
-    link.host.forget();
-    link.not_before = Clock::now() + reconnect_after;
+void SocketNetwork::Link::drop() {
+    down_since = down_since.value_or(Clock::now());
+    stream.close();
+    host.forget();
+    not_before = Clock::now() + reconnect_after;
 }
 
-void SocketNetwork::send_to_peer(Link& link) {
-    if (link.stream.descriptor < 0) {
+void SocketNetwork::Link::send() {
+    if (stream.descriptor < 0) {
         return;
     }
-    std::size_t const unsent = link.stream.unsent();
-    if (link.stream.ended || !link.stream.flush()) {
-        drop(link);
-    } else if (link.down_since && link.stream.unsent() < unsent) {
-        link.down_since.reset();
-        link.host.confirm();
+    std::size_t const unsent = stream.unsent();
+    if (stream.ended || !stream.flush()) {
+        drop();
+    } else if (down_since && stream.unsent() < unsent) {
+        down_since.reset();
+        host.confirm();
     }
 }
 
-void SocketNetwork::respond(ConnectionId connection, Bytes frame) {
-    auto const at = connections_.find(connection.value());
-    if (at == connections_.end() || at->second.closing) {
+SocketNetwork::Connection* SocketNetwork::find(ConnectionId id) {
+    auto const at = connections_.find(id);
+    return at == connections_.end() || at->second.closing ? nullptr : &at->second;
+}
+
+void SocketNetwork::respond(ConnectionId id, Bytes frame) {
+    Connection* const connection = find(id);
+    if (connection == nullptr) {
         return;
     }
-    changed_.push_back(at->first);
-    Bytes& out = at->second.stream.out;
+    changed_.insert(id);
+    Bytes& out = connection->stream.out;
     if (out.empty()) {
         out = std::move(frame);
     } else {
         append(out, frame);
     }
+    // Short responses wait for the end of the turn, and share a system call.
+    if (connection->stream.unsent() >= client_bytes_max || memory_.is_tight()) {
+        flush(id, *connection);
+    }
+    count(id, *connection);
+    memory_.settle(id);
 }
 
-void SocketNetwork::close(ConnectionId connection) {
-    auto const at = connections_.find(connection.value());
-    if (at != connections_.end()) {
-        at->second.closing = true;
-        changed_.push_back(at->first);
+void SocketNetwork::close(ConnectionId id) {
+    if (Connection* const connection = find(id)) {
+        connection->closing = true;
+        connection->reader = {};
+        connection->held = {};
+        changed_.insert(id);
     }
 }
 
-void SocketNetwork::read(ConnectionId connection, Reading reading) {
-    auto const at = connections_.find(connection.value());
-    if (at != connections_.end()) {
-        at->second.reading = reading == Reading::yes;
-        ready_.insert(at->first);
-        changed_.push_back(at->first);
+void SocketNetwork::read(ConnectionId id, Reading reading) {
+    if (Connection* const connection = find(id)) {
+        connection->reading = reading == Reading::yes;
+        if (connection->reading) {
+            ready_.insert(id);
+        }
+        changed_.insert(id);
     }
+}
+
+bool SocketNetwork::claim(ConnectionId id, std::size_t bytes) {
+    Connection* const connection = find(id);
+    if (connection == nullptr) {
+        return false;  // the node learns of the end next
+    }
+    changed_.insert(id);
+    bool const is_granted = memory_.claim(id, bytes);
+    connection->node_waits = connection->node_waits || !is_granted;
+    return is_granted;
+}
+
+void SocketNetwork::hold(ConnectionId id, const Held& held) {
+    if (Connection* const connection = find(id)) {
+        connection->held = held;
+        connection->is_crowding = memory_.is_tight() && held.requests_bytes > crowding_bytes;
+        changed_.insert(id);
+        count(id, *connection);
+    }
+}
+
+bool SocketNetwork::is_exempt(ConnectionId id, const Connection& connection) const {
+    std::uint32_t const peer = connection.reader.peer().value();
+    return peer >= 1 && peer <= links_.size() && links_[peer - 1].inbound == id &&
+           connection.reader.room_bytes() <= datagram_bytes_;
+}
+
+void SocketNetwork::count(ConnectionId id, Connection& connection) {
+    const Held& held = connection.held;
+    std::size_t const frame_bytes = is_exempt(id, connection) ? 0 : connection.reader.held_bytes();
+    memory_.count(id, {.claimable_bytes = frame_bytes + connection.stream.out.capacity() +
+                                          held.working_bytes + held.responses_bytes,
+                       .other_bytes = held.requests_bytes,
+                       .awaits_broker = held.working_bytes > 0});
+    for (ConnectionId const holder : memory_.excess()) {
+        ++evictions_;
+        abort(holder);
+    }
+}
+
+void SocketNetwork::abort(ConnectionId id) {
+    Connection& connection = connections_.at(id);
+    linger const reset{1, 0};  // the kernel would keep the unsent bytes for minutes
+    ::setsockopt(connection.stream.descriptor, SOL_SOCKET, SO_LINGER, &reset, sizeof reset);
+    connection.stream.close();
+    close(id);
+    changed_.insert(id);
+    memory_.forget(id);
+    aborted_.push_back(id);
 }
 
 std::size_t SocketNetwork::unsent() const {
@@ -281,46 +329,54 @@ std::size_t SocketNetwork::unsent() const {
     return bytes;
 }
 
-bool SocketNetwork::send_out() {
-    bool has_event = false;
-    std::ranges::sort(changed_);
-    changed_.erase(std::ranges::unique(changed_).begin(), changed_.end());
-    for (std::uint64_t const id : changed_) {
+void SocketNetwork::flush(ConnectionId id, Connection& connection) {
+    Stream& stream = connection.stream;
+    std::size_t const unsent = stream.unsent();
+    if (!stream.flush()) {
+        stream.ended = true;
+        stream.out.clear();
+        stream.sent = 0;
+    }
+    if (stream.out.empty()) {
+        stream.out = Bytes{};
+    }
+    memory_.on_moved(id, unsent - stream.unsent());
+}
+
+void SocketNetwork::send_out() {
+    for (ConnectionId const id : std::exchange(changed_, {})) {
         auto const at = connections_.find(id);
         if (at == connections_.end()) {
             continue;
         }
         Connection& connection = at->second;
         Stream& stream = connection.stream;
-        auto const watch = [&] {
-            return poller_.watch(stream.descriptor, id, connection.interest,
-                                 {connection.accepts_input(), stream.has_output()});
-        };
-        bool const was_backed_up = connection.is_backed_up();
-        bool const is_broken = !stream.flush() || !watch();
-        if (is_broken) {
-            stream.ended = true;  // next() reports it to the node
-            stream.out.clear();
-            stream.sent = 0;
-            watch();  // ends its interest, or epoll would report it in every turn
-        }
-        if (is_broken || (was_backed_up && !connection.is_backed_up())) {
-            has_event = true;
-            ready_.insert(id);
-        }
-        stream.trim(spares_);
+        flush(id, connection);
         if (connection.closing && !stream.has_output()) {
             stream.close();
             connections_.erase(at);
+            memory_.forget(id);
+            continue;
         }
+        if (!poller_.watch(stream.descriptor, id.value(), connection.interest,
+                           {connection.accepts_input() && !stream.ended, stream.has_output()})) {
+            abort(id);
+            continue;
+        }
+        if (stream.ended && connection.accepts_input()) {
+            ready_.insert(id);  // next() reports it to the node
+        }
+        count(id, connection);
+        memory_.settle(id);
     }
-    changed_.clear();
-    return has_event;
 }
 
 void SocketNetwork::wait(Duration patience, int wakes) {
-    if (send_out()) {
+    send_out();
+    if (!ready_.empty() || !aborted_.empty() || memory_.has_turn()) {
         patience = Duration{};
+    } else if (memory_.has_waiters()) {
+        patience = std::min(patience, stall_tick);
     }
     std::vector<pollfd> asked;  // ppoll() ignores the descriptor -1
     for (Link& link : links_) {
@@ -339,36 +395,46 @@ void SocketNetwork::wait(Duration patience, int wakes) {
     }
     std::int64_t const ns = patience.nanoseconds();
     timespec const limit{ns / 1'000'000'000, ns % 1'000'000'000};
-    if (::ppoll(asked.data(), asked.size(), &limit, nullptr) <= 0) {
+    Clock::time_point const rests = Clock::now();
+    bool const has_news = ::ppoll(asked.data(), asked.size(), &limit, nullptr) > 0;
+    // A client cannot move bytes while this process syncs, or is stopped.
+    Duration const worked{std::chrono::nanoseconds{rests - woke_}.count()};
+    woke_ = Clock::now();
+    Duration const rested{std::chrono::nanoseconds{woke_ - rests}.count()};
+    for (ConnectionId const id :
+         memory_.suspects_after(std::min(worked, stall_tick) + std::min(rested, patience))) {
+        flush(id, connections_.at(id));  // epoll is silent until much of the socket is free
+        changed_.insert(id);
+        if (memory_.has_stalled(id)) {
+            ++evictions_;
+            abort(id);
+        }
+    }
+    if (!has_news) {
         return;
     }
     for (std::size_t i = 0; i < links_.size(); ++i) {
         if ((asked[i].revents & (POLLIN | POLLHUP | POLLERR)) != 0) {
-            links_[i].stream.receive();
+            std::array<std::byte, short_request_bytes> dropped{};
+            links_[i].stream.receive(dropped);
         }
-        send_to_peer(links_[i]);
+        links_[i].send();
     }
     if (asked[links_.size()].revents != 0) {
-        receive_from_connections();
+        for (const epoll_event& event : poller_.ready(connections_.size())) {
+            ConnectionId const id{event.data.u64};
+            changed_.insert(id);
+            Connection* const connection = find(id);
+            if (connection != nullptr && (event.events & (EPOLLIN | EPOLLHUP | EPOLLERR)) != 0) {
+                FrameReader& reader = connection->reader;
+                reader.allow(reader.peer() == BrokerId{} ? client_turn_bytes : peer_turn_bytes);
+                ready_.insert(id);
+            }
+        }
         send_out();
     }
     if (accepts) {
         accept_all();
-    }
-}
-
-void SocketNetwork::receive_from_connections() {
-    for (const epoll_event& event : poller_.ready(connections_.size())) {
-        std::uint64_t const id = event.data.u64;
-        changed_.push_back(id);
-        auto const at = connections_.find(id);
-        if (at != connections_.end() && (event.events & (EPOLLIN | EPOLLHUP | EPOLLERR)) != 0) {
-            Connection& connection = at->second;
-            spares_.give_to(connection.stream.in);
-            while (connection.stream.receive() && connection.wants_more()) {
-            }
-            ready_.insert(id);
-        }
     }
 }
 
@@ -383,12 +449,13 @@ void SocketNetwork::accept_all() {
             int const accepted = is_full ? -1 : open.listener.accept();
             if (accepted >= 0) {
                 enable_keepalive(accepted);
-                ++last_connection_;
-                Connection& connection = connections_[last_connection_];
+                ConnectionId const id{++last_connection_};
+                Connection& connection = connections_[id];
                 connection.stream.descriptor = accepted;
                 connection.port = open.port;
                 connection.host = remote_host(accepted);
-                changed_.push_back(last_connection_);
+                changed_.insert(id);
+                count(id, connection);
                 continue;
             }
             if (is_full || (errno != EAGAIN && errno != EINTR && errno != ECONNABORTED)) {
@@ -402,77 +469,81 @@ void SocketNetwork::accept_all() {
 }
 
 bool SocketNetwork::welcome(const Connection& connection) const {
-    if (connection.peer == BrokerId{}) {
+    if (connection.reader.peer() == BrokerId{}) {
         return connection.port != Port::brokers && admits_ != Admits::brokers &&
                connections_.size() <= connections_max_;
     }
-    return connection.port != Port::clients && connection.peer.value() <= links_.size();
+    return connection.port != Port::clients && connection.reader.peer().value() <= links_.size();
 }
 
 std::optional<Event> SocketNetwork::next() {
-    if (auto const last = connections_.find(turn_); last != connections_.end()) {
-        last->second.stream.take(given_);
+    given_ = {};
+    if (Connection* const last = find(turn_)) {
+        count(turn_, *last);
+        memory_.settle(turn_);
     }
-    given_ = 0;
-    while (!ready_.empty()) {
+    while (aborted_.empty()) {
+        std::optional<ConnectionId> const claimant = memory_.take_turn();
+        if (!claimant && ready_.empty()) {
+            return std::nullopt;
+        }
         auto const later = ready_.upper_bound(turn_);
-        turn_ = later != ready_.end() ? *later : *ready_.begin();
-        auto const at = connections_.find(turn_);
-        if (std::optional<Event> event = at != connections_.end() ? next_of(at) : std::nullopt) {
+        turn_ = claimant ? *claimant : later != ready_.end() ? *later : *ready_.begin();
+        changed_.insert(turn_);
+        Connection* const connection = find(turn_);
+        if (connection != nullptr && claimant) {
+            connection->frame_waits = false;
+            ready_.insert(turn_);
+            if (std::exchange(connection->node_waits, false)) {
+                return RoomFreed{turn_};
+            }
+        }
+        if (auto event = connection != nullptr ? next_of(turn_, *connection) : std::nullopt) {
             return event;
         }
         ready_.erase(turn_);
-        changed_.push_back(turn_);  // its input buffer has room again
     }
-    return std::nullopt;
+    // Before all other events, because the node still holds their requests.
+    ConnectionId const id = aborted_.back();
+    aborted_.pop_back();
+    return ConnectionClosed{id};
 }
 
-std::optional<Event> SocketNetwork::next_of(std::map<std::uint64_t, Connection>::iterator at) {
-    ConnectionId const id{at->first};
-    Connection& connection = at->second;
-    if (connection.closing || !connection.reading || connection.is_backed_up()) {
-        return std::nullopt;
-    }
-    Stream& stream = connection.stream;
-    bool known = true;
-    if (!connection.greeted && stream.unread().size() >= greeting_bytes) {
-        connection.greeted = true;
-        if (load_be<std::uint32_t>(stream.unread().data()) == greeting) {
-            connection.peer = BrokerId{load_be<std::uint32_t>(stream.unread().data() + 4)};
-            stream.take(greeting_bytes);
+std::optional<Event> SocketNetwork::next_of(ConnectionId id, Connection& connection) {
+    using enum FrameReader::Outcome;
+    FrameReader& reader = connection.reader;
+    while (connection.accepts_input()) {
+        std::size_t const received = reader.received_bytes();
+        FrameReader::Outcome const outcome =
+            connection.stream.ended ? waits : reader.read(connection.stream);
+        memory_.on_moved(id, reader.received_bytes() - received);
+        if (outcome == malformed || (outcome == greeted && !welcome(connection)) ||
+            connection.stream.ended) {
+            close(id);
+            return ConnectionClosed{id};
         }
-        known = welcome(connection);
-    }
-    if (connection.long_request && connection.long_request->complete()) {
-        connection.long_request.reset();
-    }
-    if (known && connection.greeted && connection.peer == BrokerId{} && !connection.long_request) {
-        connection.long_request = protocol::LongRequest::begin(stream.unread(), frame_bytes_max);
-    }
-    if (connection.long_request) {
-        stream.take(connection.long_request->take(stream.unread()));
-        if (connection.long_request->complete()) {
-            return RequestReceived{id, connection.long_request->payload(), connection.host};
+        if (outcome == waits) {
+            break;
+        }
+        if (outcome == needs_room) {
+            connection.frame_waits = reader.room_bytes() > short_request_bytes &&
+                                     !is_exempt(id, connection) &&
+                                     !memory_.claim(id, reader.room_bytes());
+            if (!connection.frame_waits) {
+                reader.begin_frame();
+                count(id, connection);
+            }
+        } else if (outcome == complete) {
+            given_ = reader.take();
+            if (reader.peer() == BrokerId{}) {
+                return RequestReceived{id, given_.payload(), connection.host};
+            }
+            // The former connection of that broker loses its exemption.
+            changed_.insert(std::exchange(links_[reader.peer().value() - 1].inbound, id));
+            return DatagramReceived{reader.peer(), given_.payload(), id};
         }
     }
-    Result<std::optional<ByteSpan>> frame{std::nullopt};
-    if (connection.greeted) {
-        frame = protocol::next_frame(stream.unread(), frame_bytes_max);
-    }
-    if (known && frame && *frame) {
-        given_ = protocol::frame_length_size_bytes + (*frame)->size();
-        if (connection.peer != BrokerId{}) {
-            return DatagramReceived{connection.peer, **frame, id};
-        }
-        return RequestReceived{id, **frame, connection.host};
-    }
-    if (known && frame && !stream.ended) {
-        return std::nullopt;
-    }
-    // Closed, not admitted, or neither a broker nor a Kafka client.
-    stream.close();
-    connections_.erase(at);
-    return ConnectionClosed{id};
+    return std::nullopt;
 }
 
 }  // namespace broker::posix

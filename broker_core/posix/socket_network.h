@@ -8,19 +8,20 @@
 // after a pause when it broke or the peer acknowledged nothing for seconds; datagrams in it are
 // then lost, as env/network.h permits.
 //
-// All work happens in wait(), which sends and receives bytes, and next(), which returns the
-// received frames. So the owner of the event loop decides where it blocks, and no call from a node
-// does.
+// All work happens in wait(), which sends bytes and looks for new ones, and next(), which receives
+// them as frames. So the owner of the event loop decides where it blocks, and no call from a node
+// does. ConnectionMemory decides who has to wait for memory, and who loses its connection.
 #pragma once
 
 #include "broker_core/broker/node.h"
 #include "broker_core/env/event.h"
 #include "broker_core/env/network.h"
+#include "broker_core/posix/connection_memory.h"
+#include "broker_core/posix/frame_reader.h"
 #include "broker_core/posix/host_lookup.h"
 #include "broker_core/posix/listener.h"
 #include "broker_core/posix/poller.h"
 #include "broker_core/posix/stream.h"
-#include "broker_core/protocol/long_request.h"
 
 #include <chrono>
 #include <functional>
@@ -38,6 +39,12 @@ struct ListenAddresses {
     std::optional<Address> brokers;  // of other brokers only; missing: the same port
 };
 
+struct NetworkMemory {
+    std::size_t connections_bytes = 30 << 20;
+    /// A datagram up to this size takes nothing of them, so that clients cannot delay brokers.
+    std::size_t datagram_bytes = 2 << 20;
+};
+
 /// Whose new connections are accepted.
 enum class Admits : std::uint8_t { none, brokers, everyone };
 
@@ -48,7 +55,8 @@ public:
     /// without an address), io_error.
     static Result<std::unique_ptr<SocketNetwork>> open(BrokerId self,
                                                        const std::vector<Address>& brokers,
-                                                       const ListenAddresses& listening = {});
+                                                       const ListenAddresses& listening = {},
+                                                       NetworkMemory memory = {});
     ~SocketNetwork() override;
 
     // Network
@@ -57,10 +65,12 @@ public:
     /// Responses given before the close are still sent.
     void close(ConnectionId connection) override;
     void read(ConnectionId connection, Reading reading) override;
+    bool claim(ConnectionId connection, std::size_t bytes) override;
+    void hold(ConnectionId connection, const Held& held) override;
     [[nodiscard]] bool is_unreachable(BrokerId peer) const override;
 
-    /// Sends and receives as much as the sockets accept without blocking. If they are idle, waits
-    /// for data, for the descriptor `wakes` to become readable, or for at most `patience`.
+    /// Sends as much as the sockets accept without blocking. If they are idle, waits for data, for
+    /// the descriptor `wakes` to become readable, or for at most `patience`.
     void wait(Duration patience, int wakes);
     /// Returns the next received frame, from each connection in turn. Its bytes stay valid until
     /// the next call. nullopt: call wait() again.
@@ -68,11 +78,6 @@ public:
     /// Gives the first datagrams of a connection to another broker.
     using Introduction = std::function<std::vector<Bytes>(BrokerId)>;
     void introduce_with(Introduction introduction) { introduction_ = std::move(introduction); }
-    /// The connection of the frame that next() returned last.
-    [[nodiscard]] ConnectionId last_sender() const { return ConnectionId{turn_}; }
-    [[nodiscard]] bool is_open(ConnectionId connection) const {
-        return connections_.contains(connection.value());
-    }
     /// Existing connections stay. Errors: busy, io_error: another process took a port meanwhile.
     /// After `none` the ports are given up.
     Result<void> admit(Admits whom);
@@ -85,6 +90,8 @@ public:
     [[nodiscard]] std::vector<BrokerId> not_found() const;
     /// Whether the process has no descriptors for further connections.
     [[nodiscard]] bool short_of_descriptors() const { return short_of_descriptors_; }
+    /// The number of connections that it has closed for lack of memory.
+    [[nodiscard]] std::uint64_t evictions() const { return evictions_; }
     /// Bytes for clients that are not sent yet.
     [[nodiscard]] std::size_t unsent() const;
 
@@ -96,18 +103,17 @@ private:
         Stream stream;
         Poller::Interest interest;
         Port port = Port::shared;
-        std::string host;      // the address of the other end
-        bool greeted = false;  // whether the greeting was checked: client or peer
-        BrokerId peer;         // 0: a client
+        std::string host;  // the address of the other end
+        FrameReader reader;
+        Held held;  // by the node
         bool reading = true;
-        bool closing = false;                               // close once everything is sent
-        std::optional<protocol::LongRequest> long_request;  // being received, or given last
+        bool closing = false;      // close once everything is sent
+        bool is_crowding = false;  // it holds many requests while memory is tight
+        bool frame_waits = false;  // for its turn to claim memory
+        bool node_waits = false;   // the same
 
-        /// Whether its requests wait until the client has read its responses.
-        [[nodiscard]] bool is_backed_up() const;
+        /// Its requests wait until the client has read its responses, and while memory is short.
         [[nodiscard]] bool accepts_input() const;
-        /// Whether to read on before the event loop takes its next turn, which may wait for a sync.
-        [[nodiscard]] bool wants_more() const;
     };
     struct Link {
         explicit Link(const Address& address) : host{address} {}
@@ -116,43 +122,56 @@ private:
         Stream stream;
         Clock::time_point not_before;                 // of the next attempt to connect
         std::optional<Clock::time_point> down_since;  // until a connection is established
+        ConnectionId inbound;                         // that carried its last datagram
+
+        void drop();
+        void send();
     };
     struct OpenPort {
         Port port;
         Listener listener;
     };
 
-    SocketNetwork(BrokerId self, const std::vector<Address>& brokers);
+    SocketNetwork(BrokerId self, const std::vector<Address>& brokers, NetworkMemory memory);
 
     void accept_all();
     void connect(Link& link);
-    static void drop(Link& link);
-    static void send_to_peer(Link& link);
-    /// Sends what the sockets accept, and closes connections that are finished. Returns whether
-    /// next() may have a new event: a connection broke, or is no longer backed up.
-    bool send_out();
-    void receive_from_connections();
+    /// nullptr: it is closed, or closes.
+    Connection* find(ConnectionId id);
+    void flush(ConnectionId id, Connection& connection);
+    /// Sends what the sockets accept, and closes connections that are finished.
+    void send_out();
     /// Whether the greeting shows a client or broker that this port admits at present.
     [[nodiscard]] bool welcome(const Connection& connection) const;
-    std::optional<Event> next_of(std::map<std::uint64_t, Connection>::iterator at);
+    std::optional<Event> next_of(ConnectionId id, Connection& connection);
+    /// Whether it is the present connection of a broker, and its frame has a usual size.
+    [[nodiscard]] bool is_exempt(ConnectionId id, const Connection& connection) const;
+    /// Tells memory_ what the connection holds, and closes those that hold too much then.
+    void count(ConnectionId id, Connection& connection);
+    /// Resets the connection and frees its memory at once. next() tells the node.
+    void abort(ConnectionId id);
 
     BrokerId self_;
     std::vector<OpenPort> ports_;
     Admits admits_ = Admits::none;
     Clock::time_point accept_not_before_;
     bool short_of_descriptors_ = false;
+    std::uint64_t evictions_ = 0;
     std::size_t connections_max_ = UINT32_MAX;
     std::uint64_t last_connection_ = 0;
-    std::map<std::uint64_t, Connection> connections_;
-    std::set<std::uint64_t> ready_;  // connections for which next() may have an event
-    // Connections that may have output or another interest since send_out(), with repetitions.
-    std::vector<std::uint64_t> changed_;
-    Poller poller_;  // of connections_
-    SpareBuffers spares_;
+    std::map<ConnectionId, Connection> connections_;
+    std::set<ConnectionId> ready_;  // connections for which next() may have an event
+    // Connections that may have output or another interest since send_out().
+    std::set<ConnectionId> changed_;
+    std::vector<ConnectionId> aborted_;  // the node does not know it yet
+    Poller poller_;                      // of connections_
+    ConnectionMemory memory_;
+    std::size_t datagram_bytes_;
+    Clock::time_point woke_ = Clock::now();  // from the last wait()
     Introduction introduction_;
     std::vector<Link> links_;  // by broker - 1
-    std::uint64_t turn_ = 0;   // the connection served last
-    std::size_t given_ = 0;    // size of its frame, which the caller may still be reading
+    ConnectionId turn_;        // the connection served last
+    Frame given_;              // its frame, which the caller may still be reading
 };
 
 }  // namespace broker::posix

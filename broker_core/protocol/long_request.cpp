@@ -40,7 +40,9 @@ bool is_crowded_out(ByteSpan records, std::size_t batch_max_bytes) {
 }
 
 LongRequest::LongRequest(std::size_t frame_bytes, std::size_t room_bytes)
-    : left_bytes_{frame_bytes}, room_bytes_{room_bytes}, part_left_bytes_{header_bytes} {}
+    : left_bytes_{frame_bytes}, room_bytes_{room_bytes}, part_left_bytes_{header_bytes} {
+    kept_.reserve(room_bytes + 1);  // growing would take up to three times as much
+}
 
 std::optional<LongRequest> LongRequest::begin(ByteSpan stream, std::size_t room_bytes) {
     if (stream.size() < frame_length_size_bytes) {

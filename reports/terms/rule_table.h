@@ -596,6 +596,7 @@ RULE(l7, "L7", liveness, "progress_during_faults", "",
 // Those of one partition stay within its limits.
 // The coordinator rewrites its log of offsets, and those of empty groups expire.
 // sim/world/memory_rule.h: a broker keeps no state of connections that have ended.
+// sim/world/steps.h: it sends records only with memory that its host has granted.
 RULE(l8, "L8", efficiency, "space_returned", "",
      "Disk space and memory stay bounded.",
      ProducerExpiry, BacklogCounters, GroupChecks)

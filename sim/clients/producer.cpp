@@ -279,6 +279,7 @@ std::vector<Producer::Part> Producer::with_others(const Part& first, std::uint32
         bool const same_leader = part.batch->leader == broker;
         part.batch->attempts_at_leader = same_leader ? part.batch->attempts_at_leader + 1 : 1;
         part.batch->leader = broker;
+        part.batch->was_oldest = part.batch == &partitions_[part.partition].batches.front();
         if (part.batch->attempts > 1) {
             ++counts_.retries;
             port_.happened("producer_retry", broker);
@@ -356,8 +357,10 @@ void Producer::on_part(const RequestTag& tag, const protocol::ProducePartitionRe
         return;
     }
     // OUT_OF_ORDER_SEQUENCE_NUMBER is transient if an earlier batch of the producer failed. The
-    // producer then retries the earlier batch first.
-    bool const out_of_order = part.error == KafkaError::out_of_order_sequence_number;
+    // producer then retries the earlier batch first. Without one, no retry can fill the gap.
+    bool const out_of_order =
+        part.error == KafkaError::out_of_order_sequence_number &&
+        (!batch->was_oldest || producer_.flavour == ProducerFlavour::naive_bump);
     if (protocol::retriable(part.error) || out_of_order) {
         if (unknown) {
             on_unknown_fate(partition, *batch);

@@ -3,10 +3,11 @@
 // The unanswered batches of each partition are queued in sequence order. A batch that failed with a
 // retriable code, or whose outcome is unknown, is sent again; with an idempotent producer no later
 // batch overtakes one that waits for its retry. A batch is given up once its delivery time, its
-// attempts or the retry budget are used up. It then counts as failed if no attempt can have been
-// appended, else as unknown. After giving up a batch, an idempotent producer takes a new producer
-// id, or (flavours bump and implicit_ack) its next epoch, so that no two batches share a sequence
-// number. It uses the new id or epoch once every batch of the old one has an outcome.
+// attempts or the retry budget are used up, or if it is out of order although no earlier batch is
+// open. It then counts as failed if no attempt can have been appended, else as unknown. After
+// giving up a batch, an idempotent producer takes a new producer id, or (flavours bump and
+// implicit_ack) its next epoch, so that no two batches share a sequence number. It uses the new id
+// or epoch once every batch of the old one has an outcome.
 //
 // A request carries the next batches of up to partitions_per_request partitions that one broker
 // leads. As in Kafka's producer, the first batch that is due takes the others along, whatever their

@@ -73,7 +73,8 @@ bool SendHistory::track_straggler(std::uint32_t partition, const ProducerBatch& 
 
 bool SendHistory::may_follow_later_epoch(std::uint32_t partition,
                                          const ProducerBatch& batch) const {
-    return copies_ == Copies::of_first && stragglers_.contains({partition, batch.pid, batch.epoch});
+    return copies_ == Copies::of_first_in_any_epoch &&
+           stragglers_.contains({partition, batch.pid, batch.epoch});
 }
 
 void SendHistory::on_outcome(Time now, std::uint32_t partition, const ProducerBatch& batch,
@@ -84,7 +85,7 @@ void SendHistory::on_outcome(Time now, std::uint32_t partition, const ProducerBa
         std::int64_t{config_.max_in_flight} * std::int64_t{config_.batch_records};
     bool const follows_straggler = track_straggler(partition, batch);
     if (follows_straggler || copies_ == Copies::of_any || batch.may_be_copied ||
-        (copies_ == Copies::of_first && batch.base_sequence < with_first)) {
+        (copies_ != Copies::of_none && batch.base_sequence < with_first)) {
         fields.max_copies = fields.attempts;
     } else if (batch.identities_maybe_stored > 1) {
         fields.max_copies = batch.identities_maybe_stored;

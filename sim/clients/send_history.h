@@ -24,7 +24,8 @@ using broker::Time;
 /// Which batches of an idempotent producer may legally be stored twice.
 enum class Copies : std::uint8_t {
     of_none,
-    of_first,  // batches that were in flight together with the batch of sequence 0
+    of_first,               // batches that were in flight together with the batch of sequence 0
+    of_first_in_any_epoch,  // the same, and also behind the batches of a later epoch
     of_any,
 };
 
@@ -51,6 +52,7 @@ struct ProducerBatch {
     std::uint32_t leader = 0;              // 0-based broker of the last attempt
     std::uint32_t attempts_at_leader = 0;  // consecutive attempts at the same leader
     bool maybe_appended = false;           // some attempt had an unknown outcome
+    bool was_oldest = false;               // no earlier batch was open at the last attempt
     bool is_zombie = false;                // belongs to an instance that was replaced
     std::int64_t pid = -1;
     // The batch's identity: brokers recognise a batch by producer id, epoch and base sequence.

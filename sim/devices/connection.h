@@ -96,8 +96,11 @@ struct Connection {
     bool took_silent = false;            // the broker has read a request with acks=0
     bool read = true;                    // false while the broker applies backpressure
     broker::Fifo<std::uint32_t> unread;  // slots of the frames that wait to be read, in order
-    bool unread_scheduled = false;       // an event to read the next frame is scheduled
     bool close_unread = false;           // the client's close waits behind these frames
+    struct {
+        bool unread = false;  // an event to read the next frame
+        bool room = false;    // one that grants the memory which the broker has claimed in vain
+    } scheduled;
     /// Set if the connection broke in the middle of a request: how many whole requests still
     /// arrive.
     std::optional<std::uint64_t> arrives;

@@ -27,6 +27,7 @@ enum class WorkKind : std::uint8_t {
     datagram,       // target: host; payload: datagram
     request,        // target: connection; payload: frame, towards the broker
     unread,         // target: connection: its next waiting frame may be read
+    room,           // target: connection: its broker has memory for a response
     response,       // target: connection; payload: frame, towards the client
     connected,      // target: connection: the client learns that it is open
     refused,        // target: connection: the client learns that no process listens

@@ -29,6 +29,8 @@ std::string work_text(std::uint8_t kind, std::uint32_t target) {
             return fmt::format("broker is notified that connection {} broke", target);
         case WorkKind::unread:
             return fmt::format("connection {} is read again", target);
+        case WorkKind::room:
+            return fmt::format("connection {} gets memory for a response", target);
         case WorkKind::client_timer:
             return fmt::format("timer of client {}", target);
         case WorkKind::backlog:

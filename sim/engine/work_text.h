@@ -24,6 +24,7 @@ constexpr const char* occasion_of(WorkKind kind) {
             return "datagram";
         case WorkKind::request:
         case WorkKind::unread:
+        case WorkKind::room:
             return "request";
         case WorkKind::response:
         case WorkKind::connected:

@@ -112,6 +112,7 @@ Flaw publish_fetch(Stream& stream, const AtBroker& at, const RequestTag& request
             ended.has_error = ended.has_error || part.error != KafkaError::none;
         }
     }
+    stream.response.has_records = ended.bytes > 0;
     Flaw const flaw = publish_parts(stream, at, request, response, ended.bytes);
     if (flaw == Flaw::none) {
         stream.publish(ended);
@@ -161,6 +162,7 @@ Flaw publish_body(Stream& stream, const AtBroker& at, const RequestTag& request,
 void publish_response(Stream& stream, const AtBroker& at, const RequestTag& request,
                       ByteSpan payload) {
     stream.response.stored = 0;
+    stream.response.has_records = false;
     stream.response.promises.clear();
     auto const frame = protocol::decode_response_frame(payload);
     Flaw const flaw = frame && frame->correlation_id == request.correlation_id

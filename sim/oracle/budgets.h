@@ -58,8 +58,12 @@ BUDGET(undo_records, "L8.undo", 0,
        "keeps {0} undo records for committed entries of {1}")
 BUDGET(connections, "L8.connections", 1,  // for each open one
        "keeps the state of {0} connections")
+BUDGET(idle_connection_bytes, "L8.connections", 0,
+       "counts {0} bytes for connections without a request")
 BUDGET(expired_producers, "L8.producers", tuning.broker.idle_producers,
        "keeps {0} expired producers of {1}")
+BUDGET(retired_producers, "L8.producers", tuning.broker.retired_producers,
+       "keeps {0} retired producers of {1}")
 
 // Disk space: invariants/backlog_counters.h and retention_rules.h; sim/world/space_rule.h. Three
 // segments are the one in use, the next one, and one that is about to be removed.

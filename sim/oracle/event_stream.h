@@ -27,6 +27,7 @@ struct Promise {
 
 struct DecodedResponse {
     std::uint32_t stored = 0;  // the number of batches that it acknowledges
+    bool has_records = false;  // of a fetch
     std::vector<Promise> promises;
 };
 

@@ -32,13 +32,6 @@ Duration shortest_expiry(const RunConfig& config) {
     return shortest(config, config.tuning.broker.producer_expiry);
 }
 
-/// Whether a broker may accept any sequence from a producer that it does not know.
-bool accepts_any_sequence(const broker::BrokerTuning& tuning) {
-    bool const may_forget =
-        tuning.idle_producers > 0 && tuning.idle_producers < producers_of_a_run_max;
-    return !tuning.strict_unknown_producer || may_forget;
-}
-
 /// The longest time that a request can take to reach a broker. It still arrives after its client
 /// has timed out.
 Duration longest_way(const Setting& setting) {
@@ -64,15 +57,18 @@ Duration longest_way(const Setting& setting) {
 /// legal (Kafka, producer.id.expiration.ms).
 BrokerMemory memory_of(const ProducerConfig& producer, const Setting& setting) {
     const RunConfig& config = setting.config;
+    const broker::BrokerTuning& tuning = config.tuning.broker;
     BrokerMemory memory;
-    memory.accepts_any_sequence = accepts_any_sequence(config.tuning.broker);
-    memory.keeps_epochs = config.tuning.broker.idle_producers >= producers_of_a_run_max;
+    memory.accepts_any_sequence = !tuning.strict_unknown_producer;
+    memory.keeps_epochs = !may_forget_producers(tuning.idle_producers, tuning.retired_producers);
     Duration const expiry = shortest_expiry(config);
     Duration const way = longest_way(setting);
     memory.expires_during_retries =
         expiry <= producer.delivery_timeout + producer.request_timeout + way;
-    if (!memory.keeps_epochs && memory.expires_during_retries) {
-        memory.copies = memory.accepts_any_sequence ? Copies::of_any : Copies::of_first;
+    if (tuning.idle_producers < producers_of_a_run_max && memory.expires_during_retries) {
+        memory.copies = memory.keeps_epochs           ? Copies::of_first
+                        : memory.accepts_any_sequence ? Copies::of_any
+                                                      : Copies::of_first_in_any_epoch;
     }
     // An abandoned request may also wait in a busy broker, behind others of its connection. A
     // broker that forgets the producer meanwhile cannot fence it.
@@ -93,17 +89,6 @@ ClientConfig next_client(const Setting& setting, std::uint32_t id, Duration requ
         std::max(backoff, shortest_retry - Duration{setting.config.client_latency.largest()});
     if (setting.config.mixed_versions) {
         client.versions = draw_versions({client.seed, "client.versions", id});
-    }
-    return client;
-}
-
-/// Without ApiVersions 3 an idempotent producer may lose a batch (broker/overtake_guard.h).
-ClientConfig next_producer(const Setting& setting, std::uint32_t id,
-                           const ProducerConfig& producer) {
-    ClientConfig client =
-        next_client(setting, id, producer.request_timeout, producer.retry_backoff);
-    if (producer.idempotent) {
-        client.versions.api_versions = ClientVersions{}.api_versions;
     }
     return client;
 }
@@ -175,9 +160,9 @@ void ClientRoster::add_producers(const Setting& setting, ClientPort& port) {
     const RunConfig& config = setting.config;
     for (std::uint32_t i = 0; i < config.producers.size(); ++i) {
         const ProducerConfig& producer = config.producers[i];
-        auto client =
-            std::make_unique<Producer>(next_producer(setting, count(), producer), producer, i + 1,
-                                       config.payload, setting.topics, port, setting.recorder);
+        auto client = std::make_unique<Producer>(
+            next_client(setting, count(), producer.request_timeout, producer.retry_backoff),
+            producer, i + 1, config.payload, setting.topics, port, setting.recorder);
         client->rely_on(memory_of(producer, setting));
         producers.push_back(client.get());
         all.push_back(std::move(client));
@@ -226,8 +211,8 @@ void ClientRoster::add_own_clients(const Setting& setting, ClientPort& port,
     settle.retry_backoff = Duration{50'000'000};
     settle.delivery_timeout = Duration{3600'000'000'000};
     auto settle_client =
-        std::make_unique<Producer>(next_producer(setting, count(), settle), settle,
-                                   static_cast<std::uint32_t>(producers.size()) + 1,
+        std::make_unique<Producer>(next_client(setting, count(), timeout, settle.retry_backoff),
+                                   settle, static_cast<std::uint32_t>(producers.size()) + 1,
                                    Distribution::fixed(64), setting.topics, port, setting.recorder);
     settle_client->rely_on(memory_of(settle, setting));
     settle_producer = settle_client.get();

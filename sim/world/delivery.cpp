@@ -270,7 +270,7 @@ void Delivery::on_unread(const Work& work) {
     if (alive && machines_.defers(host, work)) {
         return;
     }
-    connection.unread_scheduled = false;
+    connection.scheduled.unread = false;
     if (!alive || !connection.read) {
         return;
     }
@@ -285,6 +285,17 @@ void Delivery::on_unread(const Work& work) {
     connection.unread.pop_front();
     deliver(host, work.target, frame);
     schedule_unread(setting_, work.target);
+}
+
+void Delivery::on_room(const Work& work) {
+    Connection& connection = setting_.network.connections().at(work.target);
+    Host& host = cluster_[connection.broker];
+    if (host.up() && host.incarnation == work.incarnation && !machines_.defers(host, work)) {
+        connection.scheduled.room = false;
+        host.network.may_claim = id_of(work.target);
+        steps_.step(host, broker::RoomFreed{id_of(work.target)});
+        host.network.may_claim = {};
+    }
 }
 
 void Delivery::deliver(Host& host, std::uint32_t connection, const FrameInFlight& frame) {

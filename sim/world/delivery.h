@@ -32,6 +32,8 @@ public:
     void on_request(const Work& work);
     /// The broker has resumed reading from a connection: delivers the next buffered frame.
     void on_unread(const Work& work);
+    /// A connection whose claim failed may claim once.
+    void on_room(const Work& work);
 
 private:
     /// Opens the link from one process of the sender to the host's process.

@@ -33,7 +33,8 @@ struct Effect {
         response,
         close,
         read,
-        read_not
+        read_not,
+        await_room
     } kind = Kind::datagram;
     std::uint32_t to = 0;  // broker (0-based) or connection
     Bytes bytes;
@@ -56,8 +57,35 @@ public:
         add(reading == Reading::yes ? Effect::Kind::read : Effect::Kind::read_not,
             id_of(connection), {});
     }
+    bool claim(broker::ConnectionId connection, std::size_t bytes) override {
+        if (bytes > claim_bytes_max && connection != may_claim) {
+            add(Effect::Kind::await_room, id_of(connection), {});
+            return false;
+        }
+        may_claim = connection == may_claim ? broker::ConnectionId{} : may_claim;
+        ++memory_of(id_of(connection)).claims;
+        return true;
+    }
+    void hold(broker::ConnectionId connection, const Held& held) override {
+        memory_of(id_of(connection)).held = held;
+    }
+
+    struct Memory {
+        Held held;
+        std::int64_t claims = 0;  // that no response with records has used yet
+    };
+    Memory& memory_of(std::uint32_t connection) {
+        if (connection >= memory.size()) {
+            memory.resize(connection + 1);
+        }
+        return memory[connection];
+    }
 
     std::vector<Effect> effects;
+    std::vector<Memory> memory;  // by connection
+    /// Under a memory_limit fault, larger claims fail, except one in the step of its RoomFreed.
+    std::uint64_t claim_bytes_max = UINT64_MAX;
+    broker::ConnectionId may_claim;
     /// The host's disk. Its count of submitted operations orders network actions among disk
     /// operations.
     const VirtualDisk* disk = nullptr;
@@ -142,7 +170,7 @@ struct HostDraws {
 struct HostLimits {
     Holds stalls;  // no disk operation completes until these end
     Slowness slowness;
-    /// Memory limits for produce requests, in negated bytes, so that strongest() is the strictest.
+    /// Memory limits for requests, in negated bytes, so that strongest() is the strictest.
     Strengths memory;
     /// A fault that occupies the host's address, so that no process can bind it.
     struct AddressTaken {

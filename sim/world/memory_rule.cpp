@@ -17,6 +17,20 @@ std::uint64_t open_connections(const Host& host, const Connections& connections)
     return open;
 }
 
+/// What the broker says that it holds for connections on which it owes nothing.
+std::uint64_t held_for_idle(const Host& host, const Connections& connections) {
+    std::uint64_t bytes = 0;
+    for (std::uint32_t id = 0; id < host.network.memory.size(); ++id) {
+        const Connection& one = connections.at(id);
+        if (one.reaches(host.incarnation) && one.known_to_broker && one.expected.empty() &&
+            one.read) {
+            const broker::Network::Held& held = host.network.memory[id].held;
+            bytes += held.working_bytes + held.responses_bytes + held.requests_bytes;
+        }
+    }
+    return bytes;
+}
+
 /// The bytes of payloads that each replica of this broker may keep.
 std::uint64_t payload_share(const Host& host, const Setting& setting) {
     const broker::BrokerTuning& tuning = setting.config.tuning.broker;
@@ -39,6 +53,8 @@ void check_memory(const Host& host, const Model& model, const Setting& setting,
             host.number,
             {},
             open_connections(host, setting.network.connections())});
+    charge(violations, tuning, budgets::idle_connection_bytes,
+           {held_for_idle(host, setting.network.connections()), host.number});
     if (!host.has_stored_logs(setting.topics)) {
         return;
     }

@@ -347,10 +347,10 @@ void Processes::lift_memory(std::uint32_t index, std::uint32_t element) {
 }
 
 void Processes::send_memory_limit(Host& host) {
+    std::optional<Strengths::Strength> const limit = host.limits.memory.strongest();
+    host.network.claim_bytes_max = limit ? static_cast<std::uint64_t>(-limit->value) : UINT64_MAX;
     if (host.up()) {
-        std::optional<Strengths::Strength> const limit = host.limits.memory.strongest();
-        steps_.step(host, limit ? broker::MemoryLimited{static_cast<std::uint64_t>(-limit->value)}
-                                : broker::MemoryLimited{});
+        steps_.step(host, broker::MemoryLimited{host.network.claim_bytes_max});
     }
 }
 

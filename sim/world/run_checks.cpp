@@ -42,7 +42,7 @@ RunChecks::Answer RunChecks::on_response(const AtBroker& at, RequestTag& tag, By
          !draining && promise != response.promises.rend(); ++promise) {
         records_.on_promise(violations_.now(), at.node, *promise);
     }
-    return {term_at(at.broker, PartitionId{tag.partition}), response.stored};
+    return {term_at(at.broker, PartitionId{tag.partition}), response.stored, response.has_records};
 }
 
 void RunChecks::on_end(std::uint32_t node, const broker::Replica& replica, Time now) {

@@ -43,6 +43,7 @@ public:
     struct Answer {
         std::int64_t epoch = -1;   // the broker's term of the first partition; -1: unknown
         std::uint32_t stored = 0;  // the number of batches that the response acknowledges
+        bool has_records = false;  // of a fetch
     };
     /// Checks a response, and stores the broker's term for each further partition in `tag`.
     /// payload: without its length. draining: the final read is under way.

@@ -303,6 +303,9 @@ void Steps::release_effects(Host& host) {
             case Effect::Kind::read_not:
                 set_reading(effect.to, effect.kind == Effect::Kind::read);
                 break;
+            case Effect::Kind::await_room:
+                await_room(host, effect.to);
+                break;
         }
     }
     // Check the answered connections only after a complete step; a planned crash cuts the step
@@ -355,6 +358,11 @@ inline void Steps::respond(Host& host, Effect& effect) {
     }
     RunChecks::Answer const answer =
         checks_.on_response(host.at(setting_.now()), tag, payload, setting_.phase == Phase::drain);
+    if (answer.has_records) {
+        require(checks_.violations(), "L8.room", --host.network.memory_of(effect.to).claims >= 0,
+                host.number, "answered fetch {} with records for which it was granted no memory",
+                tag.correlation_id);
+    }
     send_response(host, effect, tag, answer);
 }
 
@@ -382,11 +390,22 @@ void Steps::set_reading(std::uint32_t connection, bool reads) const {
     schedule_unread(setting_, connection);
 }
 
+void Steps::await_room(const Host& host, std::uint32_t id) {
+    constexpr Duration wait{1'000'000};
+    if (std::optional<Strengths::Strength> const limit = host.limits.memory.strongest()) {
+        faults_.mark_effective(limit->element);
+    }
+    if (!std::exchange(setting_.network.connections().at(id).scheduled.room, true)) {
+        setting_.scheduler.push(setting_.now() + wait,
+                                Work{WorkKind::room, id, host.incarnation, 0});
+    }
+}
+
 void schedule_unread(const Setting& setting, std::uint32_t id) {
     Connection& connection = setting.network.connections().at(id);
     bool const waits = !connection.unread.empty() || connection.close_unread;
-    if (connection.read && waits && !connection.unread_scheduled) {
-        connection.unread_scheduled = true;
+    if (connection.read && waits && !connection.scheduled.unread) {
+        connection.scheduled.unread = true;
         setting.scheduler.push_in_order(setting.now(),
                                         Work{WorkKind::unread, id, connection.incarnation, 0});
     }

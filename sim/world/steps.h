@@ -32,6 +32,8 @@ public:
 private:
     /// Passes the datagrams, responses and connection changes of the step to the network.
     void release_effects(Host& host);
+    /// Lets the connection claim memory a moment later.
+    void await_room(const Host& host, std::uint32_t id);
     void on_tripped_check(Host& host, const broker::CheckFailure& failure);
     /// Reports R25 and returns false if the step compacted an entry that it had just appended. The
     /// invariants read new entries after the step, so they cannot follow such a node.

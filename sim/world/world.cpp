@@ -194,6 +194,9 @@ void World::handle(const Work& work) {
         case WorkKind::unread:
             parts_.delivery.on_unread(work);
             break;
+        case WorkKind::room:
+            parts_.delivery.on_room(work);
+            break;
         case WorkKind::response:
             parts_.clients.on_response(work);
             break;

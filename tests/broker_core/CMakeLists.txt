@@ -59,8 +59,8 @@ brokersim_test(test_server SIM_HEADERS
     SOURCES server/cluster_layout_test.cpp server/data_directory_test.cpp server/paced_disk_test.cpp
     LINK broker::server brokersim::sim)
 brokersim_test(test_posix SIM_HEADERS
-    SOURCES posix/command_line_test.cpp posix/page_file_test.cpp posix/posix_disk_test.cpp
-            posix/reserve_file_test.cpp posix/socket_network_test.cpp
+    SOURCES posix/command_line_test.cpp posix/connection_memory_test.cpp posix/page_file_test.cpp
+            posix/posix_disk_test.cpp posix/reserve_file_test.cpp posix/socket_network_test.cpp
     LINK brokerd_command_line ${CMAKE_DL_LIBS})
 # A real client, if its package is installed. Its recorded frames are tested in any case.
 if(RDKAFKA_INCLUDE_DIR AND RDKAFKA_LIBRARY)

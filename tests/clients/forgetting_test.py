@@ -1,4 +1,4 @@
-"""Idempotent producers on a partition that has forgotten producers."""
+"""Idempotent producers on a partition that has retired producers."""
 
 import itertools
 import socket
@@ -15,7 +15,7 @@ from setting import client, numbers
 from wire import batch, request, response
 
 NOT_LEADER = 6
-IDLE_PRODUCERS = 1000  # that brokerd remembers
+IDLE_PRODUCERS = 1000  # whose batches brokerd remembers
 
 
 class TestForgetting:
@@ -28,7 +28,7 @@ class TestForgetting:
             "--listen", f"127.0.0.1:{self.behind}"))).form()
 
     def forget_producers(self):
-        """So many others come and expire that no earlier producer is remembered."""
+        """So many others come and expire that every earlier producer retires."""
         with socket.create_connection(("127.0.0.1", self.behind), PATIENCE) as connection, \
                 connection.makefile("rb") as reader:
             for count in (IDLE_PRODUCERS + 1, 1):
@@ -75,3 +75,18 @@ class TestForgetting:
         """Without a retry, in which it would renumber the batches of other partitions."""
         words = [*client("kafkajs").words, "produce", self.brokers, "orders", "0", "100"]
         assert self.produce(cleanup, words, 100, 3, None) == 5
+
+    def test_overtaking_without_api_versions(self):
+        """Neither a new producer nor a retired one skips a batch, however often it tries."""
+        def error_of(producer, sequence):
+            with socket.create_connection(("127.0.0.1", self.behind), PATIENCE) as connection, \
+                    connection.makefile("rb") as reader:
+                connection.sendall(request(0, 3, struct.pack(">hhi", -1, -1, 30_000),
+                                           batch(producer, b"own", sequence)))
+                return int.from_bytes(response(reader)[24:26], "big")
+
+        retired, new = 5000, 5001
+        assert error_of(retired, 0) == 0
+        self.forget_producers()
+        assert [error_of(new, sequence) for sequence in (1, 1, 0, 1)] == [45, 45, 0, 0]
+        assert [error_of(retired, sequence) for sequence in (2, 2, 1, 2)] == [45, 45, 0, 0]

@@ -23,9 +23,17 @@ def crc32c(data):
     return crc ^ 0xffffffff
 
 
-def batch(producer, value):
-    """The first batch of an idempotent producer, behind its size: one short record without key."""
-    record = bytes([0, 0, 0, 1, 2 * len(value)]) + value + b"\0"
-    checked = struct.pack(">hiqqqhiiB", 0, 0, 1, 1, producer, 0, 0, 1, 2 * len(record)) + record
+def batch(producer, value, sequence=0):
+    """One record without key, behind the size of the batch. producer -1: not idempotent."""
+    record = bytes([0, 0, 0, 1]) + varint(len(value)) + value + b"\0"
+    numbers = (producer, 0, sequence) if producer >= 0 else (-1, -1, -1)
+    checked = struct.pack(">hiqqqhii", 0, 0, 1, 1, *numbers, 1) + varint(len(record)) + record
     whole = struct.pack(">qiibI", 0, 9 + len(checked), -1, 2, crc32c(checked)) + checked
     return struct.pack(">i", len(whole)) + whole
+
+
+def varint(number):
+    number, encoded = 2 * number, b""
+    while number > 0x7f:
+        number, encoded = number >> 7, encoded + bytes([number & 0x7f | 0x80])
+    return encoded + bytes([number])

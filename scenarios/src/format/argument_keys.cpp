@@ -194,7 +194,9 @@ constexpr Key<Element> argument_rows[] = {
     key<&Element::while_up>("while_up", boolean,
         "disk damage: whether the broker keeps running; it finds the damage when it reads its "
         "files or restarts").or_else("false"),
-    key<&Element::bytes>("bytes", size, "memory_limit: maximum bytes of produce requests in memory")
+    key<&Element::bytes>("bytes", size,
+        "memory_limit: maximum bytes of produce requests in memory; fetches that may return more "
+        "wait a moment")
         .range(1, 1'073'741'824).or_else("4KiB"),
     key<&Element::declared>("declared", boolean,
         "start_conflict: whether the failed start is declared; if not, it ends the run (only for "

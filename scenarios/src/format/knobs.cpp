@@ -249,9 +249,13 @@ const KnobRow rows[] = {
          "time after which the state of an idle producer expires"),
      BROKERSIM_KNOB(broker.producer_expiry), expiry_rare},
     {key("partition.idle_producers", integer, 0, 1'000'000,
-         "producers that a partition remembers although they expired; the oldest others are "
-         "forgotten"),
+         "expired producers whose last five batches a partition remembers; older ones retire"),
      BROKERSIM_KNOB(broker.idle_producers), idle_rare},
+    {key("partition.retired_producers", integer, 0, 1'000'000,
+         "retired producers whose epoch and last sequence a partition remembers; older ones are "
+         "forgotten"),
+     BROKERSIM_KNOB(broker.retired_producers),
+     {}},
     {key("groups.initial_delay", duration, 0, 600 * s,
          "time that an empty consumer group waits for more members before its next generation"),
      BROKERSIM_KNOB(groups.initial_delay),

@@ -15,9 +15,15 @@
 
 namespace brokersim {
 
-/// Upper bound on the producer ids of a run. A partition that remembers this many expired producers
-/// never forgets one.
+/// Upper bound on the producer ids of a run. A partition that remembers the batches of this many
+/// expired producers never retires one.
 inline constexpr std::uint32_t producers_of_a_run_max = 1000;
+
+/// Whether a partition with these limits may forget a producer of a run altogether. A producer
+/// takes a place among the retired ones each time that it retires.
+constexpr bool may_forget_producers(std::uint32_t idle_max, std::uint32_t retired_max) {
+    return idle_max < producers_of_a_run_max && retired_max < 20 * producers_of_a_run_max;
+}
 
 struct ProducerConfig {
     ProducerAcks acks = ProducerAcks::all;

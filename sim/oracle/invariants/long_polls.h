@@ -5,9 +5,10 @@
 // knows it to be committed.
 //
 // The rule judges only the oldest request of a connection, as answers keep their order. It skips
-// fetches for which the broker read files of the log or confirmed its leadership. A leader that
-// missed the deletion of its partition may still serve it; the model no longer follows that log,
-// so the rule checks only the times of such fetches.
+// fetches for which the broker read files of the log or confirmed its leadership, and those of a
+// connection that waits for memory. A leader that missed the deletion of its partition may still
+// serve it; the model no longer follows that log, so the rule checks only the times of such
+// fetches.
 #pragma once
 
 #include "sim/clients/request_parts.h"
@@ -33,6 +34,7 @@ public:
         }
         std::optional<std::uint32_t> const arrival = std::exchange(waiting.arrival, std::nullopt);
         bool const affects_all = e.now >= waiting.first_end ||
+                                 std::holds_alternative<broker::RoomFreed>(e.cause) ||
                                  std::ranges::count(e.broker.facts(), broker::FactKind::committed,
                                                     &broker::Fact::kind) > 0;
         if (!affects_all && !arrival) {
@@ -94,7 +96,7 @@ private:
                                                   &RequestTag::correlation_id);
         fetch.excused = fetch.excused || may_take_longer(e, fetch, *tag);
         fetch.is_seen = true;
-        if (tag != connection.expected.begin()) {
+        if (tag != connection.expected.begin() || connection.scheduled.room) {
             return true;
         }
         fetch.ends = tag->wait_ends;

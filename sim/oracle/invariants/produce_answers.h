@@ -152,7 +152,7 @@ private:
                e.error == unsupported_version ||
                (e.error == message_too_large &&
                 e.request.batch_bytes <= tuning_.broker.message_max_bytes) ||
-               (e.error == not_enough_replicas && e.request.acks == 1 && e.request.producer_id < 0);
+               (e.error == not_enough_replicas && e.request.acks == 1);
     }
 
     /// Whether the error contradicts the producer's last batch in the leader's table, which B10 and
@@ -163,14 +163,18 @@ private:
             return false;
         }
         const RequestTag& tag = e.request;
-        const auto& producers = leader->records().producers().producers();
-        auto const known = producers.find(broker::ProducerId{tag.producer_id});
-        if (known == producers.end() ||
-            known->second.last().last_offset.value() >= e.log()[tag.arrival_end].end_offset) {
-            return false;  // the table may have been different when the leader decided
+        auto const known =
+            leader->records().producers().position_of(broker::ProducerId{tag.producer_id});
+        if (!known) {
+            return false;
         }
-        std::int16_t const epoch = known->second.epoch().value();
-        std::int32_t const last = known->second.last().last_sequence.value();
+        for (LogIndex index = tag.arrival_end.next(); index <= e.log().last_index(); ++index) {
+            if (e.log()[index].producer == tag.producer_id) {
+                return false;  // the table may have been different when the leader decided
+            }
+        }
+        std::int16_t const epoch = known->epoch.value();
+        std::int32_t const last = known->last_sequence.value();
         std::int32_t const next = tag.producer_epoch > epoch || last == INT32_MAX ? 0 : last + 1;
         return tag.producer_epoch >= epoch &&
                (e.error == KafkaError::invalid_producer_epoch ||

@@ -5,7 +5,7 @@
 //                 long before the last batch. Active producers expire, and retries are stored
 //                 twice. Or the clock of the table is not the sum of the marks
 //   L8.clock      a leader with several producers writes no mark, so none of them ever expires
-//   L8.producers  after a batch, the table holds more expired producers than it may keep
+//   L8.producers  after a batch, the table holds more expired or retired producers than it may
 #pragma once
 
 #include "sim/oracle/invariants/checker.h"
@@ -68,6 +68,7 @@ private:
         require("B10.clock", clock_ms == marked_ms, e.node,
                 "has the producer clock of {} at {} ms; its log has marked {} ms", e.model.name,
                 clock_ms, marked_ms);
+        charge(budgets::retired_producers, table.retired().size(), e);
         auto const is_expired = [&](const auto& producer) {
             return producer.second.last_use_ms() <= table.log_time_ms() - idle_limit_ms_;
         };

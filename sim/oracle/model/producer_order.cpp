@@ -30,10 +30,10 @@ ProducerNumbers producer_numbers(const InfoLog& log, LogIndex index) {
 }
 
 ProducerOrder::ProducerOrder(const broker::partition::ProducerStateOptions& options)
-    : strict_{options.unknown_producer == broker::partition::UnknownProducer::strict &&
-              (options.idle_max == 0 || options.idle_max >= producers_of_a_run_max)},
-      keeps_epochs_{options.idle_max >= producers_of_a_run_max},
+    : strict_{options.unknown_producer == broker::partition::UnknownProducer::strict},
+      keeps_epochs_{!may_forget_producers(options.idle_max, options.retired_max)},
       idle_max_{options.idle_max},
+      retired_max_{options.retired_max},
       idle_limit_ms_{idle_limit_ms(options.expiry)} {}
 
 std::string ProducerOrder::disorder(const ProducerNumbers& batch) const {
@@ -47,8 +47,8 @@ std::string ProducerOrder::disorder(const ProducerNumbers& batch) const {
     bool const expired = clock_ms_ - before.last_use_ms >= idle_limit_ms_;
     bool const fenced = keeps_epochs_ && batch.epoch < before.epoch;
     bool const continues = batch.epoch == before.epoch && batch.first_sequence == before.next;
-    bool const begins_anew =
-        (expired && !fenced && (begins || !strict_)) || (begins && batch.epoch > before.epoch);
+    bool const begins_anew = (expired && !fenced && (begins || (!strict_ && !keeps_epochs_))) ||
+                             (begins && batch.epoch > before.epoch);
     return continues || begins_anew
                ? ""
                : fmt::format("expected was {} of epoch {}", before.next, before.epoch);
@@ -79,38 +79,39 @@ std::optional<std::int64_t> ProducerOrder::differing(
         }
     }
     std::int64_t least_told_ms = INT64_MAX;
-    std::pair<std::int64_t, std::int64_t> last_forgotten{INT64_MIN, -1};  // use and id
+    std::pair<std::int64_t, std::int64_t> last_retired{INT64_MIN, -1};  // use and id
     for (const auto& [id, steps] : producers_) {
         std::size_t const behind = partition_position_from_end(
             steps, [index](const Producer& step) { return step.index <= index; });
-        auto const found = table.producers().find(broker::ProducerId{id});
-        bool const told = found != table.producers().end();
+        auto const position = table.position_of(broker::ProducerId{id});
         if (behind == 0) {
-            if (told) {
+            if (position) {
                 return id;
             }
             continue;
         }
         const Producer& last = steps[behind - 1];
-        // It may have expired before the clock reached its present value. A table forgets
-        // only what exceeds its limit, and records that it did.
-        bool const may_lack = clock_ms_ - last.last_use_ms >= idle_limit_ms_ &&
-                              table.has_forgotten() && table.producers().size() >= idle_max_;
-        bool const same =
-            told && found->second.epoch().value() == last.epoch &&
-            (std::int64_t{found->second.last().last_sequence.value()} + 1) % sequences == last.next;
-        if (told ? !same : !may_lack) {
+        // It may have expired before the clock reached its present value. A table retires and
+        // forgets only what exceeds its limits.
+        bool const told = table.producers().contains(broker::ProducerId{id});
+        bool const may_retire =
+            clock_ms_ - last.last_use_ms >= idle_limit_ms_ && table.producers().size() >= idle_max_;
+        bool const is_right =
+            position
+                ? position->epoch.value() == last.epoch &&
+                      (std::int64_t{position->last_sequence.value()} + 1) % sequences == last.next
+                : table.retired().size() >= retired_max_;
+        if (!is_right || !(told || may_retire)) {
             return id;
         }
         if (told) {
             least_told_ms = std::min(least_told_ms, last.last_use_ms);
         } else {
-            last_forgotten = std::max(last_forgotten, std::pair{last.last_use_ms, id});
+            last_retired = std::max(last_retired, std::pair{last.last_use_ms, id});
         }
     }
-    // Of the expired ones, those idle for the longest time are forgotten first.
-    return last_forgotten.first > least_told_ms ? std::optional{last_forgotten.second}
-                                                : std::nullopt;
+    // Of the expired ones, those idle for the longest time retire first.
+    return last_retired.first > least_told_ms ? std::optional{last_retired.second} : std::nullopt;
 }
 
 void ProducerOrder::spill(SpillFile& file) const {

@@ -67,7 +67,8 @@ private:
 
     bool strict_;           // an unknown producer begins at sequence 0
     bool keeps_epochs_;     // also of producers that have expired
-    std::size_t idle_max_;  // expired producers that a table keeps
+    std::size_t idle_max_;  // expired producers whose batches a table keeps
+    std::size_t retired_max_;
     std::int64_t idle_limit_ms_;
     std::int64_t clock_ms_ = 0;                              // the producer clock at the last batch
     std::map<std::int64_t, SharedLog<Producer>> producers_;  // by id, then ascending

@@ -95,39 +95,20 @@ TEST_CASE("produce: a refused sequence is answered with the log start offset", "
     CHECK(bench.take_produced().error == KafkaError::none);
 }
 
-TEST_CASE("produce: an unknown producer may begin anywhere, but not behind a refused batch",
-          "[broker]") {
+TEST_CASE("produce: a permissive broker lets an unknown producer begin anywhere", "[broker]") {
     Tuning tuning = test::immediate_groups();
     tuning.broker.strict_unknown_producer = false;
-    tuning.broker.producer_expiry = 10_s;
     ClusterBench bench{3, tuning};
+    bench.elect(1);
     auto const answer_to = [&](const Bytes& batch) {
         bench.produce(batch);
         bench.settle();
         return bench.take_produced().error;
     };
-    CHECK(answer_to(batch_of(2, 5, 0)) == KafkaError::not_leader_or_follower);
-    CHECK(answer_to(batch_of(1, 5, 2)) == KafkaError::not_leader_or_follower);
-    bench.elect(1);
-    bench.settle();
 
-    CHECK(answer_to(batch_of(1, 6, 7)) == KafkaError::none);  // another producer
-    CHECK(answer_to(batch_of(1, 5, 2)) == KafkaError::out_of_order_sequence_number);
-    SECTION("the retries are stored in order") {
-        CHECK(answer_to(batch_of(2, 5, 0)) == KafkaError::none);
-        CHECK(answer_to(batch_of(1, 5, 2)) == KafkaError::none);
-    }
-    SECTION("a batch without room in a long request counts as refused") {
-        Bytes stand_in = batch_of(2, 7, 0);
-        stand_in.resize(partition::batch_header_size_bytes);
-        store_be(stand_in.data(), std::int64_t{INT64_MIN});
-        CHECK(answer_to(stand_in) == KafkaError::request_timed_out);
-        CHECK(answer_to(batch_of(1, 7, 2)) == KafkaError::out_of_order_sequence_number);
-    }
-    SECTION("a refusal counts no longer than the state of a producer") {
-        bench.pass(10_s);
-        CHECK(answer_to(batch_of(1, 5, 2)) == KafkaError::none);
-    }
+    CHECK(answer_to(batch_of(1, 6, 7)) == KafkaError::none);
+    CHECK(answer_to(batch_of(1, 6, 9)) == KafkaError::out_of_order_sequence_number);
+    CHECK(answer_to(batch_of(1, 6, 6)) == KafkaError::out_of_order_sequence_number);
 }
 
 TEST_CASE("produce: producer state survives a restart, and so does the answer to a retry",

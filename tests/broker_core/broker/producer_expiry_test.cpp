@@ -21,11 +21,12 @@ Bytes stamped(std::int64_t pid, std::int32_t sequence, std::int64_t time_ms = 10
     return bytes;
 }
 
-/// idle_producers: 0 shows at once that a producer has expired.
+/// idle_producers: 0 shows at once that a producer has expired, since none retires either.
 Tuning with_expiry(Duration expiry, std::uint32_t idle_producers) {
     Tuning tuning = test::immediate_groups();
     tuning.broker.producer_expiry = expiry;
     tuning.broker.idle_producers = idle_producers;
+    tuning.broker.retired_producers = 4 * idle_producers;
     tuning.raft.snapshot_threshold = 1;
     tuning.raft.trailing = 0;
     return tuning;
@@ -136,7 +137,7 @@ TEST_CASE("producer expiry: an idle producer expires by the leader's clock, neve
     }
 
     CHECK(bench.now() - used > 1_s);
-    CHECK(bench.send(stamped(5, 1)).error == KafkaError::unknown_producer_id);
+    CHECK(bench.send(stamped(5, 1)).error == KafkaError::out_of_order_sequence_number);
     CHECK(bench.send(stamped(5, 0)).error == KafkaError::none);
 }
 
@@ -153,7 +154,7 @@ TEST_CASE("producer expiry: the first producer to return after a long silence co
     CHECK(bench.send(stamped(5, 1)).offset == 2);  // a mark takes no offset
     CHECK(bench.marks() == 1);
     CHECK(bench.send(stamped(5, 0)).offset == 0);
-    CHECK(bench.send(stamped(6, 1)).error == KafkaError::unknown_producer_id);
+    CHECK(bench.send(stamped(6, 1)).error == KafkaError::out_of_order_sequence_number);
 }
 
 TEST_CASE("producer expiry: a batch behind a mark is answered with its own offset", "[broker]") {
@@ -287,7 +288,7 @@ TEST_CASE("producer expiry: a producer goes on after it was idle, a few of them 
     bench.live(200_ms);  // a use that log time tells from that of producer 6
     CHECK(bench.send(stamped(5, 1)).offset == 3);
 
-    // The second of two expired ones is forgotten, and accepted nevertheless.
+    // The second of two expired ones retires, and goes on nevertheless.
     bench.live(2_s);
     CHECK(bench.send(stamped(7, 0)).offset == 4);
     CHECK_FALSE(bench.replica(2).records().producers().producers().contains(ProducerId{6}));
@@ -297,71 +298,42 @@ TEST_CASE("producer expiry: a producer goes on after it was idle, a few of them 
 
 TEST_CASE("producer expiry: no batch overtakes another once producers were forgotten", "[broker]") {
     Cluster bench{3, 10_s, 1};
-    auto const forget_all_but_two = [&](std::int64_t other) {
+    auto const retire_all_but_two = [&](std::int64_t other) {
         bench.live(2_s);
         bench.send(stamped(other, 0));
         bench.live(12_s);
         bench.send(stamped(other + 1, 0));
     };
-    auto const must_retry = [&](std::int64_t pid, std::int32_t sequence) {
-        return bench.send(stamped(pid, sequence)).error == KafkaError::not_enough_replicas;
+    auto const is_refused = [&](std::int64_t pid, std::int32_t sequence) {
+        return bench.send(stamped(pid, sequence)).error == KafkaError::out_of_order_sequence_number;
     };
-    auto const connect = [&](std::int16_t api_versions) {
-        bench.step(1, ConnectionClosed{ConnectionId{1}});
-        bench.request(1, 1, protocol::ApiVersionsRequest{}, api_versions);
-        bench.take();
-    };
-    connect(3);
     bench.send(stamped(1, 0));
-    forget_all_but_two(2);
-    REQUIRE(must_retry(9, 2));
+    retire_all_but_two(2);
 
-    SECTION("the earlier batches come first") {
+    SECTION("a new producer begins at 0, however often it retries") {
+        for (int attempt = 0; attempt < 3; ++attempt) {
+            CHECK(is_refused(9, 1));
+        }
         CHECK(bench.send(stamped(9, 0)).offset == 3);
         CHECK(bench.send(stamped(9, 1)).offset == 4);
-        CHECK(bench.send(stamped(9, 2)).offset == 5);
-
-        forget_all_but_two(4);
-        CHECK(must_retry(9, 3));
-        CHECK(bench.send(stamped(9, 3)).offset == 8);
     }
-    SECTION("only the oldest batch resumes") {
-        CHECK(must_retry(9, 1));
-        CHECK(must_retry(9, 2));
-        CHECK(must_retry(9, 2));
-        CHECK(bench.send(stamped(9, 1)).offset == 3);
-        CHECK(bench.send(stamped(9, 2)).offset == 4);
-    }
-    SECTION("a refused batch may be an earlier one") {
-        Bytes damaged = stamped(9, 1);
-        damaged.back() ^= std::byte{1};
-        CHECK(bench.send(damaged).error == KafkaError::corrupt_message);
-        CHECK(must_retry(9, 2));
-    }
-    SECTION("a retry on another connection proves nothing") {
-        connect(3);
-        CHECK(must_retry(9, 2));
-    }
-    SECTION("nor does one in another term") {
+    SECTION("a retired one goes on where it stopped, also after a snapshot and a restart") {
+        bench.step(1, AdminRequested{1, PartitionId{0}, DeleteRecords{Offset{-1}}});
+        bench.settle();
+        bench.stop(2);
+        bench.start(2);
         bench.elect(2);
-        bench.elect(1);
-        CHECK(must_retry(9, 2));
+        REQUIRE(bench.replica(2).raft().log().start() > LogIndex{});
+        CHECK(is_refused(1, 2));
+        CHECK(is_refused(1, 2));
+        CHECK(bench.send(stamped(1, 1)).offset == 3);
+        CHECK(bench.send(stamped(1, 2)).offset == 4);
     }
-    SECTION("an older client retries only behind a refused batch") {
-        connect(2);
-        CHECK(bench.send(stamped(8, 2)).offset == 3);
-        bench.elect(2);
-        bench.produce(stamped(9, 1));
-        CHECK(bench.take_produced().error == KafkaError::not_leader_or_follower);
-        bench.elect(1);
-        CHECK(bench.send(stamped(9, 2)).error == KafkaError::out_of_order_sequence_number);
-        CHECK(bench.send(stamped(9, 1)).offset == 4);
-    }
-    SECTION("producers may share a connection") {
-        CHECK(must_retry(8, 2));
-        CHECK(bench.send(stamped(3, 1)).offset == 3);
-        CHECK(bench.send(stamped(9, 2)).offset == 4);
-        CHECK(bench.send(stamped(8, 2)).offset == 5);
+    SECTION("a forgotten one has to begin anew") {
+        retire_all_but_two(4);
+        retire_all_but_two(6);
+        CHECK(is_refused(1, 1));
+        CHECK(bench.send(stamped(1, 0)).error == KafkaError::none);
     }
 }
 

@@ -78,12 +78,13 @@ public:
 
 private:
     std::string options(const Command& command) {
-        state_ =
-            ProducerState{{.unknown_producer = command.text("unknown") == "permissive"
-                                                   ? UnknownProducer::permissive
-                                                   : UnknownProducer::strict,
-                           .expiry = Duration{command.number("expiry_ms", 86'400'000) * 1'000'000},
-                           .idle_max = static_cast<std::uint32_t>(command.number("idle_max"))}};
+        state_ = ProducerState{
+            {.unknown_producer = command.text("unknown") == "permissive"
+                                     ? UnknownProducer::permissive
+                                     : UnknownProducer::strict,
+             .expiry = Duration{command.number("expiry_ms", 86'400'000) * 1'000'000},
+             .idle_max = static_cast<std::uint32_t>(command.number("idle_max")),
+             .retired_max = static_cast<std::uint32_t>(command.number("retired_max"))}};
         ends_ = {Offset{0}};
         return "";
     }
@@ -123,7 +124,8 @@ private:
         Sent const batch = sent(command);
         if (batch.pid >= 0 && !command.has("force")) {
             ProducerCheck const check = state_.check(range(command));
-            if (check.verdict != ProducerVerdict::append) {
+            if (check.verdict != ProducerVerdict::append &&
+                check.verdict != ProducerVerdict::resume) {
                 return show(check);
             }
         }
@@ -145,7 +147,7 @@ private:
     std::string show_table() const {
         std::ostringstream text;
         text << "log time " << state_.log_time_ms() - log_time_begin_ms << ", undo "
-             << state_.undo_size() << (state_.has_forgotten() ? ", has forgotten" : "") << "\n";
+             << state_.undo_size() << "\n";
         for (const auto& [id, entry] : state_.producers()) {
             text << "pid " << id.value() << " epoch " << entry.epoch().value() << " used "
                  << entry.last_use_ms() - log_time_begin_ms << ":";
@@ -155,10 +157,14 @@ private:
             }
             text << "\n";
         }
+        for (const ProducerPosition& position : state_.retired()) {
+            text << "retired pid " << position.id.value() << " epoch " << position.epoch.value()
+                 << ": " << position.known << " up to " << position.last_sequence.value() << "\n";
+        }
         return text.str();
     }
 
-    ProducerState state_{{.idle_max = 0}};
+    ProducerState state_{{.idle_max = 0, .retired_max = 0}};
     std::vector<Offset> ends_{Offset{0}};  // behind the entry of that index
 };
 
@@ -186,12 +192,11 @@ Bytes old_snapshot(std::int64_t log_time_ms, std::int64_t last_use_ms) {
     state.apply(RecordBatchView{batch}, Offset{0}, LogIndex{1});
     Bytes bytes;
     state.encode(bytes);
-    Bytes times;
-    append_be(times, log_time_ms);
-    append_be(times, last_use_ms);
+    // Format 1 lacks the first field, and the count of retired producers.
+    bytes = Bytes(bytes.begin() + 8, bytes.end() - 4);
     constexpr std::ptrdiff_t last_use_at = 8 + 4 + 8 + 2;
-    std::copy_n(times.begin(), 8, bytes.begin());
-    std::copy_n(times.begin() + 8, 8, bytes.begin() + last_use_at);
+    store_be(bytes.data(), log_time_ms);
+    store_be(bytes.data() + last_use_at, last_use_ms);
     return bytes;
 }
 
@@ -222,6 +227,7 @@ TEST_CASE("producer state: a rollback gives the state of the remaining entries",
         ProducerStateOptions const options{
             .expiry = Duration{100'000'000},
             .idle_max = *rc::gen::inRange<std::uint32_t>(0, 3),
+            .retired_max = *rc::gen::inRange<std::uint32_t>(0, 4),
         };
         ProducerState state{options};
         std::vector<Entry> log;  // index 1 first
@@ -441,10 +447,9 @@ TEST_CASE("producer state: an old snapshot has the producers of the entries befo
     REQUIRE(decoded.has_value());
     CHECK(decoded->log_time_ms() == folded.log_time_ms());
     CHECK(decoded->producers().at(ProducerId{1}) == folded.producers().at(ProducerId{1}));
-    // A broker of the first release forgot whatever had expired.
     ProducedRange const unknown{ProducerId{2}, ProducerEpoch{0}, Sequence{7}, Sequence{7}};
-    CHECK(decoded->check(unknown).verdict == ProducerVerdict::maybe_forgotten);
-    CHECK(folded.check(unknown).verdict == ProducerVerdict::out_of_order);
+    CHECK(decoded->check(unknown).verdict == ProducerVerdict::unknown_producer);
+    CHECK(*decoded == folded);
 }
 
 TEST_CASE("producer state: the undo log is released as entries become stable", "[partition]") {

@@ -59,6 +59,7 @@ TEST_CASE("brokerd: it scales the simulator's sizes and times, and changes nothi
     shipped.raft.snapshot_threshold = simulated.raft.snapshot_threshold;
     shipped.raft.trailing = simulated.raft.trailing;
     shipped.broker.admission_bytes = simulated.broker.admission_bytes;
+    shipped.broker.shared_memory_bytes = simulated.broker.shared_memory_bytes;
     shipped.broker.hot_buffer_bytes = simulated.broker.hot_buffer_bytes;
 
     CHECK(shipped.wal == simulated.wal);
@@ -172,10 +173,13 @@ TEST_CASE("brokerd: flags set the tuning and the addresses", "[posix]") {
     CHECK(tuning.wal.group_window == Duration{});
     CHECK(tuning.broker.producer_expiry == 3'600_s);
     CHECK(tuning.groups.offsets_retention == 7'200_s);
-    // One budget for the requests in work, for the four partitions, and for the process itself.
-    std::uint64_t const records = 4 * hot_buffer_share(tuning.broker, 4);
-    CHECK(2 * tuning.broker.admission_bytes + records < 120ULL << 20U);
-    CHECK(2 * tuning.broker.admission_bytes + records > 110ULL << 20U);
+    // One budget for the requests in work, the four partitions, the connections, one large request
+    // and the process itself.
+    std::uint64_t const shared = 2 * tuning.broker.admission_bytes +
+                                 4 * hot_buffer_share(tuning.broker, 4) +
+                                 network_memory(*parsed.config).connections_bytes;
+    CHECK(shared <= 100ULL << 20U);
+    CHECK(shared > 95ULL << 20U);
     CHECK(parsed.config->listening.listen->host == "::");
     CHECK(parsed.config->listening.brokers->port == 9093);
     CHECK(parsed.config->advertised.front().host == "broker.example");
