@@ -239,23 +239,24 @@ enum class ErrorAt : std::uint8_t {
 
 /// Which part of the stored data is damaged.
 enum class DamageAt : std::uint8_t {
-    any,         // a random one of those present, except index and mark
+    any,         // a random one of those present; see draw_spot()
     payload,     // of a frame, with its padding
     header,      // of a frame
     segment,     // header of a segment
-    hard_state,  // both slots
+    hard_state,  // one, several or all copies of term and vote
     snapshot,    // the file of a base
     length,      // of a frame's payload, in its header
     padding,     // the zeros after a frame's payload
     index,       // the index file of a segment
     mark,        // the mark of a clean stop, or the one that validates the indexes
+    anywhere,    // any range of any file
 };
 
 /// Which write is lost.
 enum class LostAt : std::uint8_t {
     any,     // a random one of those present
-    middle,  // one that later frames prove durable
-    tail,    // the last one, which nothing else on the disk refers to
+    middle,  // any one of a log
+    tail,    // the last ones of a log
 };
 
 /// Which brokerd a process of a live run executes.

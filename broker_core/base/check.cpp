@@ -33,6 +33,13 @@ void check_failed(const CheckFailure& failure) {
     }
     std::fprintf(stderr, "%s:%d: CHECK failed in %s: %s\n", failure.file, failure.line,
                  failure.function, failure.condition);
+    if (failure.takes_quorum) {
+        std::fputs(
+            "a replica contradicts its leader and cannot follow it: a broker has run on an older "
+            "copy of its directory, or a disk has lied. This broker has dropped nothing; keep its "
+            "directory, and give it a new disk\n",
+            stderr);
+    }
     std::abort();
 }
 

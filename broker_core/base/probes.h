@@ -45,7 +45,7 @@ namespace broker {
     X(wal_write_continued, "a write was cut short, and the rest was written")                      \
     X(wal_sync_by_bytes, "write_cache mode: unsynced bytes reached their limit")                   \
     X(wal_sync_asked, "a weak durability mode synced for a rotation or the like")                  \
-    X(wal_failed, "a write or sync failed, which stops the log")                          \
+    X(wal_failed, "a write or sync failed, which stops the log")                                   \
     X(wal_truncated, "the log recorded a truncation")                                              \
     X(wal_installed, "a snapshot from the leader replaced the log on disk")                        \
     X(wal_base_durable, "a snapshot became durable, so recovery starts from it")                   \
@@ -53,7 +53,7 @@ namespace broker {
     X(group_joined, "a log frame shared its write with earlier frames")                            \
     X(segment_rotated, "a full segment was sealed and a new one started")                          \
     X(segment_reserved, "the log created its next segment early, to reserve space")                \
-    X(segment_recycled, "the log reused an obsolete file as its next segment")                     \
+    X(segment_recycled, "only in old results: the log reused an obsolete file")                    \
     X(space_short, "the disk had no space for a new file")                                         \
     X(space_back, "a full disk had space again for all rejected operations")                       \
     X(space_refused_append, "a follower without space ignored an append")                          \

@@ -19,9 +19,9 @@ enum class Durability : std::uint8_t {
     none,         // once its write completed; synced only when required
 };
 
-/// The log of one partition. A group closes when its window has passed (see also group_early), when
-/// it has the maximum number of batches or bytes, or on rotation, flush or shutdown. Each group
-/// takes one write and one sync.
+/// The log of one partition. A group closes when the disk is idle and no further batch is expected,
+/// when its window has passed, when it has the maximum number of batches or bytes, or on rotation,
+/// flush or shutdown.
 struct WalTuning {
     std::uint64_t segment_bytes = 64 * 1024;  // 4 KiB .. 1 GiB, a multiple of 512
     Duration group_window = 2_ms;             // 0: close as soon as the disk is idle
@@ -30,35 +30,17 @@ struct WalTuning {
     std::uint32_t queue_max = 2'500;  // batches not stored yet; beyond this, produce requests wait
     std::uint32_t max_inflight_writes = 4;
     std::uint32_t max_inflight_syncs = 1;
-    bool pad_groups = false;  // to whole sectors: for disks that may corrupt a torn one
     bool preallocate = true;  // extend a new segment to its full size before its first append
-    bool recycle = false;     // create the next segment from an obsolete one
-    // Record the synced end of the log next to term and vote, durably, before an entry is
-    // acknowledged. Costs one more sync per group, but distinguishes bit rot in the last group from
-    // a torn tail.
-    bool frontier_slot = false;
     Durability durability = Durability::fsync;
     // write_cache: a sync is due this long after the oldest unsynced write, or at this many bytes.
     Duration sync_interval = 100_ms;
     std::uint64_t sync_bytes = 1 << 20;
-    // Close a group before its window has passed if the disk is idle and the group has as many
-    // batches as the one before. So a lone batch does not wait for others that never come, and many
-    // producers still share their syncs.
-    bool group_early = true;
     // A segment with at least this many bytes gets an index, so that a later start need not read
     // it.
     std::uint64_t index_bytes = 1 << 20;
     // Indexes also count after a restart of the machine, if the broker had stopped cleanly. Turn it
     // off for disks that lose synced data with the power.
     bool trust_clean_stop = true;
-    // An operator may have put back an old hard state. Otherwise only a bug of the broker leaves
-    // two sound slots that are older than the log, and Raft's CHECK reports it.
-    bool files_may_be_restored = true;
-    // Record each new segment in the hard state before it receives frames. Costs one sync per
-    // segment, and lets recovery notice that the newest one is missing or has lost its end.
-    bool track_newest_segment = true;
-    // Write each hard-state slot twice, under one sync, so that damage to one copy loses no vote.
-    bool mirror_hard_state = true;
 
     friend bool operator==(const WalTuning&, const WalTuning&) = default;
 };
@@ -71,8 +53,6 @@ struct RaftTuning {
     std::uint64_t max_inflight_bytes = 1 << 20;     // payload of these
     std::uint64_t max_append_bytes = 64 * 1024;     // payload of one append; at least one entry
     std::uint64_t max_uncommitted_bytes = 8 << 20;  // of one partition; beyond: produce waits
-    bool commit_before_own_sync = false;            // Raft thesis 10.2.1, last paragraph
-    bool read_index = false;                        // ListOffsets waits for a proof of leadership
     Duration transfer_timeout = 150_ms;        // after this, a leadership transfer is abandoned
     std::uint64_t snapshot_threshold = 1'000;  // entries committed between two snapshots
     std::uint64_t trailing = 100;              // entries kept below the log start
@@ -80,16 +60,8 @@ struct RaftTuning {
     // A leader gives up its leadership if its own log stores nothing for this long beyond the group
     // window although entries wait, while a quorum of the other voters stores them.
     Duration stall_timeout = 2'000_ms;
-    // A snapshot waits until the deleted records take this many times the bytes of the last one,
-    // which holds every producer (Raft thesis 5.1.2).
-    std::uint64_t snapshot_ratio = 2;
 
     friend bool operator==(const RaftTuning&, const RaftTuning&) = default;
-};
-
-enum class Acks1 : std::uint8_t {
-    written,  // answered when the leader's write has completed (page cache)
-    synced,   // answered after the leader's own sync
 };
 
 struct BrokerTuning {
@@ -104,17 +76,12 @@ struct BrokerTuning {
     std::uint64_t hot_buffer_bytes = 1 << 20;
     std::uint64_t hot_entry_bytes = 64;         // what each of them counts for besides its payload
     std::uint32_t message_max_bytes = 1 << 20;  // one record batch
-    Acks1 acks1 = Acks1::written;
-    std::uint64_t retention_bytes = 0;  // for topics without their own limit; 0: no limit
-    Duration retention_time{};          // the same
+    std::uint64_t retention_bytes = 0;          // for topics without their own limit; 0: no limit
+    Duration retention_time{};                  // the same
     bool strict_unknown_producer = true;
     Duration producer_expiry = 86'400_s;
     std::uint32_t idle_producers = 1000;       // that a partition remembers although they expired
     std::uint32_t retired_producers = 20'000;  // older ones, of which it keeps the last sequence
-    // Offsets count records, once all brokers that hold the partition can do so. That is permanent.
-    // false: control entries take an offset, too, and brokers of the first release can read the
-    // log.
-    bool count_records = true;
     // A leader hands over to the preferred replica once that one has been in sync, with free space,
     // without a break for this long; 0: leaderships stay where they are.
     Duration preferred_leader_after = 30_s;

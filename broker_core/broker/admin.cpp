@@ -247,7 +247,7 @@ protocol::ReassignedPartitionResult Admin::alter_reassignment(
         leaders_.existing_topic(topic, now.monotonic) == nullptr) {
         return refuse(KafkaError::unknown_topic_or_partition, "there is no such partition");
     }
-    if (!env_.running()) {  // it sends no more notices, so the wish would end with this process
+    if (!env_.running()) {  // it sends no more notices
         return refuse(KafkaError::leader_not_available, "this broker stops: ask another one");
     }
     if (members_.is_catching_up(*partition, now.monotonic)) {
@@ -285,19 +285,40 @@ protocol::ReassignedPartitionResult Admin::alter_reassignment(
 
 void Admin::on_alter_reassignments(Instant now, const ClientRequest& request,
                                    const protocol::AlterReassignmentsRequest& wanted) {
-    protocol::AlterReassignmentsResponse response;
+    Unrecorded& waiting =
+        unrecorded_.emplace_back(Unrecorded{request.connection, connections_.open_slot(request)});
+    protocol::AlterReassignmentsResponse& response = waiting.response;
     response.allow_replication_factor_change = wanted.allow_replication_factor_change;
     for (const protocol::ReassignedTopic& topic : wanted.topics) {
         protocol::ReassignedTopicResult& result = response.topics.add();
-        result.name = topic.name;
+        result.name = waiting.names.emplace_back(topic.name);
         for (const protocol::ReassignedPartition& partition : topic.partitions) {
             result.partitions.push_back(alter_reassignment(now, topic.name, partition,
                                                            wanted.allow_replication_factor_change
                                                                ? ReplicaCount::may_change
                                                                : ReplicaCount::stays));
+            if (result.partitions[result.partitions.size() - 1].error == KafkaError::none) {
+                waiting.wishes.push_back(
+                    *members_.reassignments().find(*env_.topics.find(topic.name, partition.index)));
+            }
         }
     }
-    connections_.respond(request, response);
+    answer_recorded();
+}
+
+void Admin::answer_recorded() {
+    const Recorded* const recorded = env_.config.recorded;
+    auto const is_recorded = [&](const Reassignment& wish) {
+        auto const stored = recorded->wishes.find(wish.partition);
+        return stored != recorded->wishes.end() && !wish.is_newer_than(stored->second.wish);
+    };
+    std::erase_if(unrecorded_, [&](const Unrecorded& waiting) {
+        if (recorded != nullptr && !std::ranges::all_of(waiting.wishes, is_recorded)) {
+            return connections_.find(waiting.connection, waiting.slot) == nullptr;
+        }
+        connections_.respond(waiting.connection, waiting.slot, waiting.response);
+        return true;
+    });
 }
 
 void Admin::on_list_reassignments(Instant now, const ClientRequest& request,
@@ -314,7 +335,7 @@ void Admin::on_list_reassignments(Instant now, const ClientRequest& request,
         });
     };
     protocol::OngoingReassignmentsOfTopic* of_topic = nullptr;
-    for (PartitionId const partition : members_.reassignments().known().keys()) {
+    for (const auto& [partition, known] : members_.reassignments().known()) {
         const PartitionInfo& info = env_.topics.partition(partition);
         Reassigning const state = members_.reassigning(partition, now.monotonic);
         if (!state.is_under_way() || !is_wanted(info)) {

@@ -19,6 +19,8 @@
 #include "broker_core/protocol/reassignments.h"
 #include "broker_core/protocol/topic_admin.h"
 
+#include <list>
+#include <string>
 #include <string_view>
 
 namespace broker {
@@ -46,10 +48,20 @@ public:
                              const protocol::DescribeConfigsRequest& wanted);
     void on_alter_reassignments(Instant now, const ClientRequest& request,
                                 const protocol::AlterReassignmentsRequest& wanted);
+    /// Answers the reassignments that the host has recorded by now.
+    void answer_recorded();
     void on_list_reassignments(Instant now, const ClientRequest& request,
                                const protocol::ListReassignmentsRequest& wanted);
 
 private:
+    /// A response that waits until its wishes are durable.
+    struct Unrecorded {
+        ConnectionId connection;
+        std::uint64_t slot = 0;
+        std::list<std::string> names{};  // that the response refers to
+        protocol::AlterReassignmentsResponse response{};
+        std::vector<Reassignment> wishes{};
+    };
     enum class ReplicaCount : std::uint8_t { stays, may_change };
     protocol::ReassignedPartitionResult alter_reassignment(
         Instant now, std::string_view topic, const protocol::ReassignedPartition& asked,
@@ -61,6 +73,7 @@ private:
     PartitionLifecycle& lifecycle_;
     const Leaders& leaders_;
     Members& members_;
+    std::list<Unrecorded> unrecorded_;
 };
 
 }  // namespace broker

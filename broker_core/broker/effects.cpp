@@ -53,9 +53,6 @@ inline void Effects::perform(Time now) {
         wal_.promise(
             wal::Requirement{sealed.durable_first, wal::Level::stored, hard_state_number_, true},
             std::move(sealed.message).map([&](raft::Message&& message) {
-                message.needs_counting = records_.offsets().counts_records() &&
-                                         (message.kind == raft::MessageKind::append ||
-                                          message.kind == raft::MessageKind::snapshot);
                 if (message.kind == raft::MessageKind::append) {
                     message.short_of_space = must_free_space(raft_, wal_, env_.topic());
                 }
@@ -94,6 +91,10 @@ inline void Effects::perform(Time now) {
                                   .partition = env_.partition,
                                   .term = raft_.term(),
                                   .reason = ready.transfer_failure});
+    }
+    if (ready.conflict) {
+        env_.report(ready.conflict->has_same_term ? FactKind::diverged : FactKind::contradicted,
+                    raft_.term(), ready.conflict->first);
     }
     for (const raft::ReadReady& read : ready.reads) {
         output_.reads.push_back(read);

@@ -25,6 +25,8 @@ enum class FactKind : std::uint8_t {
     fate,             // fate of one attempt to produce, reported before its response is sent
     deleted,          // the partition was deleted, and this broker has no replica of it
     transfer_failed,  // a leadership transfer ended, and its target did not take over
+    contradicted,     // the leader lacks the entries from index on, which wait until they are saved
+    diverged,         // the same, and the leader's entry at index has the same term
 };
 
 struct Fact {

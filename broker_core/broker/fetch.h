@@ -50,9 +50,10 @@ struct ParkedFetch {
     std::int64_t missing_bytes = 0;
     std::size_t claimed_bytes = 0;  // for the present attempt and its disk reads
     bool lacks_room = false;        // until RoomFreed
+    bool may_need_no_room = false;  // a replica was removed since the last attempt
 
     [[nodiscard]] bool waits() const {
-        return lacks_room || reads.in_flight() > 0 || proofs.in_flight() > 0;
+        return (lacks_room && !may_need_no_room) || reads.in_flight() > 0 || proofs.in_flight() > 0;
     }
 };
 

@@ -6,7 +6,7 @@
 namespace broker {
 namespace {
 
-/// Election timeouts until a wish that is not repeated is forgotten.
+/// Election timeouts until a wish that is no longer due is over.
 constexpr std::int64_t wish_counts_for = 4 * notice_every;
 
 std::vector<BrokerId> without(const std::vector<BrokerId>& all,
@@ -45,7 +45,9 @@ Members::Members(const NodeEnv& env, ReplicaSet& replicas, const Leaders& leader
       disk_timer_{env.tuning.raft},
       heard_disks_{env.tuning.raft.election_timeout * notice_counts_for},
       reassignment_timer_{env.tuning.raft},
-      reassignments_{env.tuning.raft.election_timeout * wish_counts_for} {
+      reassignments_{
+          env.tuning.raft.election_timeout * wish_counts_for,
+          env.config.recorded != nullptr ? env.config.recorded->wishes : NewestWishes{}} {
     if (env.config.identity.disk == env.topics.formed_with(env.self).disk) {
         disk_timer_.stop();
     }
@@ -229,46 +231,44 @@ void Members::on_reassignment_notice(Time now, const DatagramReceived& event) {
                 // Its sender missed a newer one.
                 env_.network.send(
                     event.from,
-                    encode_reassignments(env_.cluster, {reassignments_.find(wish.partition), 1}));
+                    encode_reassignments(env_.cluster,
+                                         {&reassignments_.newest().at(wish.partition).wish, 1}));
                 break;
         }
     }
 }
 
 void Members::tend_reassignments(Time now) {
-    auto& wishes = reassignments_.known();
+    std::map<PartitionId, Reassignments::Known>& wishes = reassignments_.known();
     if (wishes.empty() || !reassignment_timer_.is_due(now) || !env_.running()) {
         return;
     }
     reassignment_timer_.restart(now);
     std::vector<Reassignment> repeated;
-    for (PartitionId const partition : wishes.keys()) {
+    for (auto next = wishes.begin(); next != wishes.end();) {
+        PartitionId const partition = next->first;
+        Reassignments::Known& known = (next++)->second;
         const Replica* const led = replicas_.leading(partition);
-        Reassignments::Known* const known = wishes.find(partition, now);
-        if (known == nullptr) {  // first: after a pause, this broker's view is old
-            wishes.erase(partition);
-            if (led != nullptr) {
-                (void)pursue_members(now, *led);  // cancels a change that still waits
-            }
-            continue;
-        }
         Leadership const leadership = leaders_.leadership_of(partition, now);
         if (led != nullptr) {
-            known->own = true;  // in case the broker that was asked stops
-            known->rebase(leadership.voters);
+            known.own = true;  // in case the broker that was asked stops
+            reassignments_.rebase(partition, leadership.voters);
         }
-        bool const is_open = known->wish.to != known->wish.from &&
-                             leadership.leader != BrokerId{} &&
-                             leadership.voters == known->wish.from;
-        if (known->own && is_open) {
-            known->repeats_until = now + wishes.lifetime();
+        // Without a leader, this broker cannot tell what has become of the wish.
+        const Reassignment& wish = *reassignments_.find(partition);
+        bool const is_due = leadership.leader == BrokerId{}
+                                ? !replicas_.is_deleted(partition)
+                                : wish.to != wish.from && leadership.voters == wish.from;
+        if (is_due) {
+            reassignments_.renew(now, partition);
         }
-        if (known->own && now < known->repeats_until) {
-            wishes.renew(now, partition);
-            repeated.push_back(known->wish);
+        if (now >= known.until) {
+            reassignments_.end(partition);
+        } else if (known.own || is_due) {
+            repeated.push_back(wish);
         }
         if (led != nullptr) {
-            (void)pursue_members(now, *led);
+            (void)pursue_members(now, *led);  // or cancels a change that still waits
         }
     }
     if (!repeated.empty()) {

@@ -64,8 +64,11 @@ public:
 
     void step(Instant now, const Event& event);
 
-    /// A step without an event, in which the replicas of newly listed partitions begin to serve.
-    void serve_listed(Instant now, std::span<const PartitionId> partitions);
+    /// A step without an event, because NodeConfig::recorded has changed. held: the partitions that
+    /// are new in it.
+    void on_recorded(Instant now, std::span<const PartitionId> held);
+    /// No step: the entries that a fact has reported as contradicted have a durable copy.
+    void on_saved(PartitionId partition, const raft::Suffix& suffix);
 
     /// A step without an event, in which the node stops at once, as after an error of its disk.
     void halt(Instant now);
@@ -102,6 +105,8 @@ public:
         std::vector<BrokerId> moves_to;  // empty: no reassignment is under way
     };
     [[nodiscard]] Placement placement_of(PartitionId partition, Time now) const;
+    /// For NodeConfig::recorded. The count rises with each change.
+    [[nodiscard]] std::pair<const NewestWishes&, std::uint64_t> wishes() const;
     /// nullptr unless this broker serves the consumer groups. Valid until the next step.
     [[nodiscard]] const groups::Coordinator* coordinator() const;
     [[nodiscard]] std::uint64_t admitted_bytes() const;
@@ -110,9 +115,7 @@ public:
 private:
     void begin_step();
     void on_datagram(Time now, const DatagramReceived& event);
-    void on_request(Instant now, const RequestReceived& event);
     void on_disk_done(Time now, const DiskDone& done);
-    void on_deadline(Time now);
     void finish_step(Instant now);
     /// Ends the step of every replica that took part, and delivers its output.
     void finish_replicas(Instant now);

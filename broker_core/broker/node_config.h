@@ -4,12 +4,12 @@
 #include "broker_core/base/ids.h"
 #include "broker_core/base/tuning.h"
 #include "broker_core/broker/present_disk.h"
+#include "broker_core/broker/recorded.h"
 #include "broker_core/broker/topics.h"
 #include "broker_core/partition/time_lookup.h"
 #include "broker_core/wal/wal.h"
 
 #include <cstdint>
-#include <set>
 #include <string>
 #include <vector>
 
@@ -30,9 +30,10 @@ struct NodeConfig {
     /// nullptr: compressed records are not validated, and look-ups by time find their whole batch.
     partition::Decompressor decompressor = nullptr;
     PartitionId first_fresh = none_fresh;  // of a disk that replaced a lost one: present_disk.h
-    /// The partitions that the manifest on the disk lists (server/manifest.h). Only those serve.
-    /// Outlives the node. nullptr: the host keeps no manifest, and all serve.
-    const std::set<PartitionId>* listed = nullptr;
+    /// As far as it is durable. Only held partitions serve, a reassignment is answered once it is
+    /// there, and a replica drops records only after Node::on_saved(). Outlives the node. nullptr:
+    /// the host keeps nothing, and nothing waits for it.
+    const Recorded* recorded = nullptr;
 };
 
 /// The states of a graceful stop, in order; shutdown.h describes each.

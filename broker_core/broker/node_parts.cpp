@@ -23,6 +23,16 @@ NodeParts::NodeParts(const NodeEnv& of_node, NodeState& state, Disk& disk, Repli
       admin{env, replicas, connections, lifecycle, peers},
       shutdown{env, state, replicas, connections, lifecycle} {}
 
+void NodeParts::on_request(Instant now, const RequestReceived& event) {
+    Result<protocol::RequestFrame> const frame = protocol::decode_request_frame(event.frame);
+    if (!frame || !route(now, {event.connection, frame->header, frame->body, event.frame,
+                               event.client_host})) {
+        admission.release(connections.close(event.connection));
+        forget_requests(event.connection);
+    }
+    forget_closed_by_produce();
+}
+
 bool NodeParts::route(Instant now, const ClientRequest& request) {
     using protocol::ApiKey;
     const protocol::OfferedApi* const api = protocol::find_api(request.header.api_key);

@@ -20,6 +20,8 @@ namespace broker {
 struct NodeParts {
     NodeParts(const NodeEnv& of_node, NodeState& state, Disk& disk, ReplicaSet& replicas);
 
+    /// Closes the connection of a request that it cannot route.
+    void on_request(Instant now, const RequestReceived& event);
     /// Decodes a request for its part. Returns false if it is malformed or not offered.
     bool route(Instant now, const ClientRequest& request);
     bool answer_api_versions(ClientRequest request);

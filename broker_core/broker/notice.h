@@ -7,18 +7,17 @@
 //   reassignment := (partition u32, number u64, from brokers, to brokers)*
 //   brokers      := count u8, broker u32 * count
 //
-// All integers are little-endian. These layouts are released. A broker ignores a kind that it does
-// not know; one of a version without notices has no partition of that number.
+// All integers are little-endian.
 #pragma once
 
 #include "broker_core/base/bytes.h"
 #include "broker_core/base/ids.h"
 #include "broker_core/base/result.h"
 #include "broker_core/broker/present_disk.h"
+#include "broker_core/broker/recorded.h"
 #include "broker_core/broker/replica.h"
 
 #include <span>
-#include <tuple>
 #include <vector>
 
 namespace broker {
@@ -26,7 +25,7 @@ namespace broker {
 /// Neither a Raft message nor a deletion notice begins with one of these bytes.
 enum class NoticeKind : std::uint8_t {
     peer = 0xf9,    // server/peer_notice.h
-    layout = 0xfa,  // server/cluster_layout.h
+    layout = 0xf8,  // server/cluster_layout.h
     sync = 0xfb,
     reassignment = 0xfc,
     disk = 0xfd,
@@ -71,20 +70,6 @@ struct OutOfSync {
     std::vector<BrokerId> voters;  // at most 255; none: all are in sync
 
     friend bool operator==(const OutOfSync&, const OutOfSync&) = default;
-};
-
-/// The wish of a client that other brokers hold a partition (reassignment.h).
-struct Reassignment {
-    PartitionId partition;
-    std::uint64_t number = 0;    // a newer wish has a larger one: the time of the request
-    std::vector<BrokerId> from;  // ascending; the voters at that time
-    std::vector<BrokerId> to;    // ascending, not empty; the same as `from`: no change is wanted
-
-    friend bool operator==(const Reassignment&, const Reassignment&) = default;
-    /// Two brokers may be asked at the same time. All brokers must then choose the same wish.
-    [[nodiscard]] bool is_newer_than(const Reassignment& other) const {
-        return std::tie(number, from, to) > std::tie(other.number, other.from, other.to);
-    }
 };
 
 Bytes encode_leader_notice(ClusterId cluster, std::span<const LedPartition> led);

@@ -8,7 +8,6 @@
 #include <cstdint>
 #include <map>
 #include <utility>
-#include <vector>
 
 namespace broker {
 
@@ -37,7 +36,7 @@ private:
     Time deadline_;
 };
 
-/// The last notice about each key. It counts for `lifetime` after it was stored or renewed.
+/// The last notice about each key. It counts for `lifetime` after it was stored.
 template <class Key, class Value>
 class Expiring {
 public:
@@ -47,16 +46,9 @@ public:
         return entries_.insert_or_assign(key, Entry{std::move(value), now + lifetime_})
             .first->second.value;
     }
-    /// Requires an entry, which may have expired.
-    void renew(Time now, Key key) { entries_.at(key).until = now + lifetime_; }
-    void erase(Key key) { entries_.erase(key); }
 
     /// nullptr: no notice counts now.
     [[nodiscard]] const Value* find(Key key, Time now) const {
-        auto const at = entries_.find(key);
-        return at != entries_.end() && now < at->second.until ? &at->second.value : nullptr;
-    }
-    [[nodiscard]] Value* find(Key key, Time now) {
         auto const at = entries_.find(key);
         return at != entries_.end() && now < at->second.until ? &at->second.value : nullptr;
     }
@@ -65,16 +57,6 @@ public:
         auto const at = entries_.find(key);
         return at != entries_.end() ? &at->second.value : nullptr;
     }
-    /// Ascending; those of expired notices, too.
-    [[nodiscard]] std::vector<Key> keys() const {
-        std::vector<Key> all;
-        for (const auto& [key, entry] : entries_) {
-            all.push_back(key);
-        }
-        return all;
-    }
-    [[nodiscard]] bool empty() const { return entries_.empty(); }
-    [[nodiscard]] Duration lifetime() const { return lifetime_; }
 
 private:
     struct Entry {

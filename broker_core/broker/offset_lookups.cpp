@@ -73,17 +73,14 @@ void OffsetLookups::on_list_offsets(Instant now, const ClientRequest& request,
     lookup.connection = request.connection;
     lookup.slot = connections_.open_slot(request);
     lookup.version = request.header.api_version;
-    if (env_.tuning.raft.read_index) {
-        for (const protocol::ListOffsetsTopic& topic : list.topics) {
-            for (const protocol::ListOffsetsPartition& asked : topic.partitions) {
-                std::optional<PartitionId> const partition =
-                    replicas_.find(topic.name, asked.index);
-                if (!partition || replicas_.leading(*partition) == nullptr) {
-                    continue;
-                }
-                if (auto const proof = replicas_.confirm_leadership(now.monotonic, *partition)) {
-                    lookup.proofs.insert(*proof);
-                }
+    for (const protocol::ListOffsetsTopic& topic : list.topics) {
+        for (const protocol::ListOffsetsPartition& asked : topic.partitions) {
+            std::optional<PartitionId> const partition = replicas_.find(topic.name, asked.index);
+            if (!partition || replicas_.leading(*partition) == nullptr) {
+                continue;
+            }
+            if (auto const proof = replicas_.confirm_leadership(now.monotonic, *partition)) {
+                lookup.proofs.insert(*proof);
             }
         }
     }

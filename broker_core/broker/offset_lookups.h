@@ -1,8 +1,7 @@
 // ListOffsets: the first and last offset of a partition, and the offset for a timestamp.
 //
-// With raft.read_index a leader first proves that it still leads (Raft thesis 6.4), so that a
-// leader that was replaced without noticing returns no offset. Without it, such a leader may return
-// an outdated end until its check-quorum timeout expires.
+// A leader first proves that it still leads (Raft thesis 6.4), so that one that was replaced
+// without noticing returns no outdated offset.
 #pragma once
 
 #include "broker_core/broker/connections.h"

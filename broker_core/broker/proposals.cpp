@@ -43,10 +43,9 @@ void Proposals::mark_producer_clock(Time now, ProducerId producer) {
 
 void Proposals::maybe_count_records(Time now) {
     if (!raft_.leadership().has_own_commit() || !raft_.leadership().accepts_proposals() ||
-        records_.ending() || !raft_.versions().may_count_records()) {
+        records_.ending()) {
         return;
     }
-    env_.probes.reached(Probe::offsets_changed);
     effects_.propose(
         now, raft::Propose{Bytes{static_cast<std::byte>(raft::ControlKind::count_records)}, true});
 }

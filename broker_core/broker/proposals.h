@@ -43,8 +43,8 @@ public:
     }
 
 private:
-    /// Lets the offsets of a log of the first release count records from now on. Requires that
-    /// they do not yet.
+    /// Lets the offsets count records from now on. Requires that they do not yet: the log is of the
+    /// first release, and this term has begun with a forced configuration.
     void maybe_count_records(Time now);
     /// The time up to here is in the log, or does not count because this replica did not lead.
     [[nodiscard]] Time producer_clock() const {

@@ -41,6 +41,9 @@ public:
     /// `number`.
     Result<void> confirm_leadership(Time now, std::uint64_t number);
 
+    /// These entries have a copy outside the log, so a leader may replace them.
+    void on_saved(const raft::Suffix& suffix) { raft_.condition().saved = suffix; }
+
     void finish_step(Time now) {
         raft_.condition().full = wal_.space().is_short();
         if (raft_.condition().full) {

@@ -88,6 +88,10 @@ void Records::fold(const raft::Raft& raft, LogIndex index) {
     if (kind == raft::ControlKind::deletion && !deletion_) {
         deletion_ = index;
     }
+    if (kind == raft::ControlKind::count_records && !offsets_.counts_records() &&
+        index > LogIndex{1}) {
+        env_.probes.reached(Probe::offsets_changed);
+    }
     offsets_.append_control(control_of(kind));
 }
 

@@ -19,7 +19,6 @@
 #include "broker_core/broker/proposals.h"
 #include "broker_core/broker/raft_control.h"
 #include "broker_core/broker/records.h"
-#include "broker_core/broker/released_queries.h"
 #include "broker_core/broker/replica_env.h"
 #include "broker_core/broker/retention.h"
 #include "broker_core/broker/waiters.h"
@@ -32,7 +31,7 @@
 
 namespace broker {
 
-class Replica : public ReleasedReplicaQueries<Replica> {
+class Replica {
 public:
     using Acks = Waiters::Acks;
     using Output = ReplicaOutput;
@@ -116,8 +115,6 @@ public:
     }
 
 private:
-    friend ReleasedReplicaQueries<Replica>;
-
     /// The parts that exist once the log is open.
     struct Serving {
         Serving(Replica& replica, raft::Config config, raft::Stored stored, Time now);

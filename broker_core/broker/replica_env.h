@@ -17,6 +17,8 @@
 
 namespace broker {
 
+struct Recorded;
+
 /// The settings and devices that all replicas of a node share.
 struct ReplicaEnv {
     const Tuning& tuning;
@@ -27,7 +29,7 @@ struct ReplicaEnv {
     const Topics& topics;
     std::uint64_t seed = 0;
     PresentDisk present_disk;
-    const std::set<PartitionId>* listed = nullptr;  // see NodeConfig
+    const Recorded* recorded = nullptr;  // see NodeConfig
 };
 
 /// Adds the partition, for the parts of one replica.

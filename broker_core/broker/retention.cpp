@@ -132,8 +132,8 @@ void Retention::maybe_compact(Time now) {
     if (target < log.start() + (at_once ? 1 : env_.tuning.raft.snapshot_threshold)) {
         return;
     }
-    if (!at_once &&
-        records_.deleted_bytes() < log.snapshot_bytes().size() * env_.tuning.raft.snapshot_ratio) {
+    // A snapshot holds every producer, so it must free more than it costs (Raft thesis 5.1.2).
+    if (!at_once && records_.deleted_bytes() < 2 * log.snapshot().state.size()) {
         return;
     }
     raft::Snapshot snapshot = raft_.snapshot_at(target, records_.compact(log, target));

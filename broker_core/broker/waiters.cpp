@@ -16,9 +16,8 @@ void Waiters::wait_for(LogIndex index, Offset base_offset, Acks acks, const wal:
             wal::Reply reply;
             reply.part = part;
             reply.base_offset = base_offset;
-            bool const synced = acks == Acks::leader && env_.tuning.broker.acks1 == Acks1::synced;
-            wal::Level const level = synced ? wal::Level::synced : wal::Level::written;
-            wal_.promise(wal::Requirement{index, level}, Sealed<wal::Reply>{std::move(reply)});
+            wal_.promise(wal::Requirement{index, wal::Level::written},
+                         Sealed<wal::Reply>{std::move(reply)});
             return;
         }
         case Acks::all: {
@@ -71,10 +70,8 @@ void Waiters::answer_committed() {
         reply.part = waiter.part;
         reply.base_offset = waiter.base_offset;
         reply.acks_all = true;
-        // Other brokers may commit the entry before this one syncs it. The ack still waits for the
-        // local sync, unless configured otherwise (Raft thesis 10.2.1).
-        LogIndex const own = env_.tuning.raft.commit_before_own_sync ? LogIndex{} : waiter.index;
-        wal_.promise(wal::Requirement{own, wal::Level::stored},
+        // A successor may commit the entry before this broker has stored it.
+        wal_.promise(wal::Requirement{waiter.index, wal::Level::stored},
                      Sealed<wal::Reply>{std::move(reply)});
     }
 }

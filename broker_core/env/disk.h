@@ -122,12 +122,6 @@ public:
     /// keeps in memory. Without it, a second read after a wrong one returns the same wrong bytes.
     /// Synchronous, and slow: for doubtful reads only. By default it does nothing.
     virtual void drop_cached(std::string_view name) { (void)name; }
-    /// A hint: the file has only zeros from `offset` on, and gets no further writes. The disk may
-    /// free their space; size and content stay. Synchronous. By default it does nothing.
-    virtual void release_zeros(std::string_view name, std::uint64_t offset) {
-        (void)name;
-        (void)offset;
-    }
     /// Identifies the time since the machine last lost power, or the disk's content was replaced:
     /// everything written since then can be read back, synced or not, unless the media fail. 0, the
     /// default: unknown; then every start of a broker reads its whole log.

@@ -198,6 +198,11 @@ void add_data(CLI::App& app, Words& words, DaemonConfig& config) {
            "after a restart of the machine, read the whole log before serving, also after a clean "
            "stop: for disks that lose synced data with the power")
         ->group(group);
+    app.add_flag_callback(
+           "--no-preallocate", [&config] { config.tuning.wal.preallocate = false; },
+           "let segment files grow as they are written; retention may then fail to free a full "
+           "disk")
+        ->group(group);
     auto const set_durability = [&config](const std::string& mode) {
         static std::map<std::string, Durability> const modes{
             {"fsync", Durability::fsync},

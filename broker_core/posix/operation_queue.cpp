@@ -122,7 +122,8 @@ int OperationQueue::perform_on_file(const Operation& op) {
     if (op.kind == Operation::Kind::allocate) {
         return allocate_all(file.descriptor, static_cast<off_t>(op.offset));
     }
-    return error_of(::fsync(file.descriptor));
+    // It covers the size too. fsync would commit the journal for the time of each overwrite.
+    return error_of(::fdatasync(file.descriptor));
 }
 
 void OperationQueue::report(const Operation& op, int error) {

@@ -147,18 +147,4 @@ void PosixDirectory::drop_cached(std::string_view name) const {
     (void)::posix_fadvise(descriptor, 0, 0, POSIX_FADV_DONTNEED);
 }
 
-void PosixDirectory::release_zeros(std::string_view name, std::uint64_t offset) const {
-    CHECK(is_name(name));
-    int const descriptor = open_in(descriptor_, name, O_WRONLY);
-    if (descriptor < 0) {
-        return;
-    }
-    Closer const closer{descriptor};
-    auto const begin = static_cast<off_t>(offset);
-    if (off_t const end = ::lseek(descriptor, 0, SEEK_END); end > begin) {
-        (void)::fallocate(descriptor, FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE, begin,
-                          end - begin);
-    }
-}
-
 }  // namespace broker::posix

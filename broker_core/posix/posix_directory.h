@@ -46,7 +46,6 @@ public:
     // See Disk.
     [[nodiscard]] UnwrittenEnd unwritten_end(std::string_view name) const;
     void drop_cached(std::string_view name) const;
-    void release_zeros(std::string_view name, std::uint64_t offset) const;
 
 private:
     [[nodiscard]] std::vector<std::string> all_names() const;

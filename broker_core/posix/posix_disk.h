@@ -38,9 +38,6 @@ public:
         return directory_.unwritten_end(name);
     }
     void drop_cached(std::string_view name) override { directory_.drop_cached(name); }
-    void release_zeros(std::string_view name, std::uint64_t offset) override {
-        directory_.release_zeros(name, offset);
-    }
     [[nodiscard]] std::uint64_t machine_start() const override { return machine_start_; }
     FileHandle create(OpId op, std::string_view name) override;
     FileHandle reopen(std::string_view name) override;

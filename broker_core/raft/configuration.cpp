@@ -100,7 +100,7 @@ Result<Configuration> decode_configuration(ByteSpan payload) {
     configuration.voters = read_members(reader, voters);
     configuration.outgoing = read_members(reader, outgoing);
     configuration.learners = read_members(reader, learners);
-    bool const whole = reader.ok() && reader.remaining() == 0 && !configuration.voters.empty() &&
+    bool const whole = reader.ok() && !configuration.voters.empty() &&
                        ascending(configuration.voters) && ascending(configuration.outgoing) &&
                        ascending(configuration.learners);
     if (!whole || kind != static_cast<std::uint8_t>(ControlKind::configuration)) {
@@ -110,7 +110,10 @@ Result<Configuration> decode_configuration(ByteSpan payload) {
 }
 
 Bytes encode_snapshot(const Snapshot& snapshot) {
-    Bytes const members = encode_configuration(snapshot.configuration);
+    Bytes members = encode_configuration(snapshot.configuration);
+    for (const TermStart& start : snapshot.terms) {
+        append_le(members, start.index.value(), start.term.value(), start.mark);
+    }
     Bytes bytes;
     constexpr std::size_t field_bytes = 8 + 8 + 4 + 4;
     bytes.reserve(field_bytes + members.size() + snapshot.state.size());
@@ -136,10 +139,15 @@ Result<Snapshot> decode_snapshot(ByteSpan bytes) {
     Snapshot snapshot;
     snapshot.index = LogIndex{reader.le<std::uint64_t>()};
     snapshot.term = Term{reader.le<std::uint64_t>()};
-    auto const members = reader.le<std::uint32_t>();
-    Result<Configuration> configuration = decode_configuration(reader.bytes(members));
+    ByteSpan const members = reader.bytes(reader.le<std::uint32_t>());
+    Result<Configuration> configuration = decode_configuration(members);
     if (!reader.ok() || !configuration) {
         return fail(ErrorCode::corrupt, "raft: snapshot configuration");
+    }
+    for (ByteReader terms{members.subspan(encode_configuration(*configuration).size())};
+         terms.ok() && terms.remaining() > 0;) {
+        snapshot.terms.push_back({LogIndex{terms.le<std::uint64_t>()},
+                                  Term{terms.le<std::uint64_t>()}, terms.le<std::uint32_t>()});
     }
     snapshot.configuration = std::move(*configuration);
     ByteSpan const state = reader.bytes(reader.remaining());

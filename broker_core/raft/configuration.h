@@ -87,16 +87,13 @@ Result<void> check_change(const Configuration& from, const Configuration& target
 /// What a control entry of the log is for: the first byte of its payload. An entry without payload
 /// is a no-op.
 enum class ControlKind : std::uint8_t {
-    no_op = 0,          // the first entry of a leader's term (Raft paper, section 8)
-    configuration = 1,  // the members from here on
-    log_start = 2,      // the partition's: records before an offset are gone
-    deletion = 3,       // the partition ends here: nothing of a client ever stands behind it
-    // So much time passed, for the expiry of idempotent producers. Brokers of versions that do not
-    // know this kind keep the entry as one without a meaning, so the log format is still the same.
-    producer_clock = 4,
-    // From here on offsets count records: control entries occupy none (partition/offsets.h). Only
-    // members that know this kind receive it. Also the first entry of a leader's term, in place of
-    // a no-op.
+    no_op = 0,           // the first entry of a leader's term (Raft paper, section 8)
+    configuration = 1,   // the members from here on
+    log_start = 2,       // the partition's: records before an offset are gone
+    deletion = 3,        // the partition ends here: nothing of a client ever stands behind it
+    producer_clock = 4,  // so much time has passed, for the expiry of idempotent producers
+    // From here on offsets count records: control entries occupy none (partition/offsets.h). A
+    // leader begins its term with it, in place of a no-op.
     count_records = 5,
 };
 ControlKind control_kind(ByteSpan payload);
@@ -104,7 +101,7 @@ ControlKind control_kind(ByteSpan payload);
 /// {kind u8, counts u8 of voters, outgoing, learners, then members {id u32, disk u64}}, little
 /// endian.
 Bytes encode_configuration(const Configuration& configuration);
-/// Errors: corrupt.
+/// Ignores the bytes behind the members. Errors: corrupt.
 Result<Configuration> decode_configuration(ByteSpan payload);
 
 /// Returns a term beyond any that the lost voters may have reached, in a range reserved for the
@@ -112,16 +109,29 @@ Result<Configuration> decode_configuration(ByteSpan payload);
 /// have had leaders. Terms are 32 bits wide in record batches (leader epochs).
 Term forced_term(Term known, BrokerId first_voter);
 
+/// The first entry of a term in a log.
+struct TermStart {
+    LogIndex index;
+    Term term;
+    /// The checksum of that entry, in which the leader has put a random number. Index and term name
+    /// an entry only while no voter forgets its vote; with the mark they always do. 0: unknown.
+    std::uint32_t mark = 0;
+
+    friend bool operator==(const TermStart&, const TermStart&) = default;
+};
+
 /// Replaces the log up to and including `index`.
 struct Snapshot {
     LogIndex index;  // 0: no snapshot, the log begins with index 1
     Term term;       // of the entry at `index`
     Configuration configuration;
-    Bytes state;  // of the layer above Raft, as of that entry
+    Bytes state;                     // of the layer above Raft, as of that entry
+    std::vector<TermStart> terms{};  // the newest ones up to that entry, ascending
 
     friend bool operator==(const Snapshot&, const Snapshot&) = default;
 };
-/// {index u64, term u64, configuration length u32 and bytes, state, crc32c u32}, little endian.
+/// {index u64, term u64, length u32, so many bytes, state, crc32c u32}, little endian. Those bytes
+/// are the configuration, and then {index u64, term u64, mark u32} for each of `terms`.
 Bytes encode_snapshot(const Snapshot& snapshot);
 /// Errors: corrupt. A snapshot is used as a whole or not at all.
 Result<Snapshot> decode_snapshot(ByteSpan bytes);

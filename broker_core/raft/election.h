@@ -15,7 +15,6 @@
 #include "broker_core/raft/outbox.h"
 #include "broker_core/raft/receiver.h"
 #include "broker_core/raft/replicated_log.h"
-#include "broker_core/raft/versions.h"
 
 #include <cstdint>
 #include <optional>
@@ -45,9 +44,8 @@ using Role = std::variant<Follower, PreCandidate, Candidate, Leader>;
 class Election {
 public:
     /// Starts as a follower. Only a Leader changes `log`.
-    Election(const Config& config, const Condition& condition, const Versions& versions,
-             Ballot& ballot, ReplicatedLog& log, Receiver& receiver, Outbox& outbox, Probes& probes,
-             Time now);
+    Election(const Config& config, const Condition& condition, Ballot& ballot, ReplicatedLog& log,
+             Receiver& receiver, Outbox& outbox, Probes& probes, Time now);
 
     /// `leader` 0: unknown.
     void become_follower(Time now, Term term, BrokerId leader);
@@ -97,7 +95,6 @@ private:
 
     const Config& config_;
     const Condition& condition_;
-    const Versions& versions_;
     Ballot& ballot_;
     ReplicatedLog& log_;
     Receiver& receiver_;

@@ -12,12 +12,13 @@ void Replication::send_heartbeats() {
         // Clamped to what the member holds (thesis 3.7), and with the term of that entry: a disk
         // that reverted to an older state may again hold entries that were truncated since.
         LogIndex const commit = std::min(log_.commit(), peer.progress.match());
-        outbox_.send(peer.member,
-                     Message{.kind = MessageKind::heartbeat,
-                             .index = log_.anchor(),
-                             .log_term = log_.entries().term_at(commit),  // 0, if it is compacted
-                             .commit = commit,
-                             .round = round_});
+        Term const term = log_.entries().term_at(commit);  // 0, if it is compacted
+        outbox_.send(peer.member, Message{.kind = MessageKind::heartbeat,
+                                          .index = log_.anchor(),
+                                          .log_term = term,
+                                          .mark = log_.entries().mark_of(term),
+                                          .commit = commit,
+                                          .round = round_});
     }
 }
 
@@ -26,7 +27,8 @@ void Receiver::on_heartbeat(Time now, const Message& message) {
     // terms of compacted entries; a follower that lacks those gets a snapshot.
     bool const news = message.commit > log_.commit() && message.log_term != Term{};
     bool const lacks = message.commit > log_.last_index();
-    if (lacks || (news && !log_.entries().matches(message.commit, message.log_term))) {
+    if (lacks ||
+        (news && !log_.entries().matches(message.commit, message.log_term, message.mark))) {
         // This node confirmed the entry and has lost it: to a power loss before a sync, or to a
         // disk that lied about one. Reject, so that the leader sends it again.
         refuse(message, message.commit);

@@ -204,8 +204,10 @@ Result<void> Leader::transfer_leadership(Time now, BrokerId to) {
     if (at == voters.end()) {
         return fail(ErrorCode::invalid, "raft: the transfer target is not a voter");
     }
-    transfer_ = Transfer{*at, now + config_.tuning.transfer_timeout};
+    transfer_ = Transfer{*at, now + config_.tuning.transfer_timeout, replication_.begin_round(),
+                         log_.last_index()};
     probes_.reached(Probe::transfer_started);
+    replication_.send_heartbeats();
     replication_.send_appends();
     advance_transfer(now);
     return {};
@@ -223,7 +225,13 @@ void Leader::advance_transfer(Time now) {
         return;
     }
     const Peer* const target = peers_.find(transfer_->to);
-    if (transfer_->told || target == nullptr || target->progress.match() != log_.last_index()) {
+    if (transfer_->told || target == nullptr ||
+        target->contact.confirmed_round < transfer_->round ||
+        target->progress.match() < transfer_->end) {
+        return;
+    }
+    transfer_->is_shown = true;
+    if (target->progress.match() != log_.last_index()) {
         return;
     }
     // It holds the whole log durably, so it can win the election and loses no entry.

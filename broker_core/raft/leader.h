@@ -35,6 +35,11 @@ public:
     struct Transfer {
         Member to;
         Time deadline;
+        // The target shows that it can take over: it answers a heartbeat of this round, and stores
+        // the log up to `end`. Only then does the leader reject proposals.
+        std::uint64_t round = 0;
+        LogIndex end;
+        bool is_shown = false;
         bool told = false;  // timeout_now was sent
     };
 
@@ -59,7 +64,8 @@ public:
     /// Drops a waiting change with a verified quorum, unless it leads to these voters.
     void cancel_change_unless(const std::vector<Member>& voters);
     /// Transfers the leadership to a voter once its log is complete. Proposals are rejected
-    /// meanwhile. The transfer is abandoned after transfer_timeout. Errors: busy, invalid.
+    /// from when that voter has shown that it can take over. The transfer is abandoned after
+    /// transfer_timeout. Errors: busy, invalid.
     Result<void> transfer_leadership(Time now, BrokerId to);
     /// Requests an index that covers everything committed so far. Ready::reads returns it once a
     /// quorum has confirmed this leader. Errors: busy, while no entry of this term is committed.
@@ -90,7 +96,7 @@ public:
     }
     /// The entry that removes a leader is its last one, so its commit leaves a complete successor.
     [[nodiscard]] bool accepts_proposals() const {
-        return !transfer_ && log_.membership().is_voter();
+        return !(transfer_ && transfer_->is_shown) && log_.membership().is_voter();
     }
     [[nodiscard]] bool has_unsent_proposals() const { return proposals_unsent_; }
     [[nodiscard]] const Peers& peers() const { return peers_; }

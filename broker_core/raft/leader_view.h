@@ -17,7 +17,7 @@ public:
     /// `leader`: nullptr, if the node does not lead.
     LeaderView(const Leader* leader, const ReplicatedLog& log) : leader_{leader}, log_{log} {}
 
-    /// False on a leader that is transferring its leadership, or is no voter.
+    /// False on a leader that is about to hand over, or is no voter.
     [[nodiscard]] bool accepts_proposals() const {
         return leader_ != nullptr && leader_->accepts_proposals();
     }

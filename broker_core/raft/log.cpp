@@ -2,14 +2,34 @@
 #include "broker_core/raft/log.h"
 
 #include "broker_core/base/check.h"
+#include "broker_core/base/crc32c.h"
 
 #include <algorithm>
+#include <utility>
 
 namespace broker::raft {
+namespace {
+
+/// Whether these terms have no other entry at this index, as far as they reach back.
+bool admits(const std::vector<TermStart>& terms, LogIndex index, Term term, std::uint32_t mark) {
+    auto const behind = std::ranges::upper_bound(terms, index, {}, &TermStart::index);
+    if (behind == terms.begin()) {
+        return terms.empty() || term < behind->term;
+    }
+    const TermStart& start = *std::prev(behind);
+    return start.term == term && (start.mark == mark || start.mark == 0 || mark == 0);
+}
+
+}  // namespace
+
+std::uint32_t mark_of(const EntryView& first) {
+    return first.control ? crc32c(first.payload) : 0;
+}
 
 Log::Log(std::vector<Entry> entries, Snapshot snapshot, EntryHeads heads)
     : snapshot_{std::move(snapshot)},
       snapshot_bytes_{encode_snapshot(snapshot_)},
+      terms_{snapshot_.terms},
       heads_{std::move(heads)},
       shed_{snapshot_.index + heads_.size()} {
     std::vector<Entry> complete;  // the last heads that lack nothing, newest first
@@ -21,7 +41,12 @@ Log::Log(std::vector<Entry> entries, Snapshot snapshot, EntryHeads heads)
         shed_ = shed_.previous();
     }
     last_ = shed_;
-    last_term_ = term_at(last_);
+    last_term_ = snapshot_.term;
+    for (LogIndex index = first_index(); index <= shed_; ++index) {
+        if (std::exchange(last_term_, term_at(index)) != term_at(index)) {
+            note_term(index, unpack(index));
+        }
+    }
     for (auto entry = complete.rbegin(); entry != complete.rend(); ++entry) {
         append(std::move(*entry));
     }
@@ -41,6 +66,34 @@ const Entry& Log::unpack(LogIndex index) const {
     unpacked_.payload.assign(head.payload.begin(), head.payload.end());
     unpacked_.shed_bytes = head.shed_bytes;
     return unpacked_;
+}
+
+void Log::note_term(LogIndex index, const Entry& first) {
+    terms_.push_back(
+        {index, first.term, raft::mark_of({first.term, first.control, first.payload})});
+}
+
+bool Log::may_match(LogIndex index, Term term, std::uint32_t mark) const {
+    return index < start() ? term <= snapshot_.term && admits(terms_, index, term, mark)
+                           : matches(index, term, mark);
+}
+
+LogIndex Log::first_conflict(const Snapshot& other) const {
+    // Two logs that differ at one index differ at all later ones.
+    auto const indexes = std::views::iota(first_index().value(), last_.value() + 1);
+    auto const agreed = std::ranges::partition_point(indexes, [&](std::uint64_t number) {
+        LogIndex const index{number};
+        Term const term = term_at(index);
+        return index < other.index && term <= other.term &&
+               admits(other.terms, index, term, mark_of(term));
+    });
+    return first_index() + static_cast<std::uint64_t>(agreed - indexes.begin());
+}
+
+std::vector<TermStart> Log::terms_up_to(LogIndex index) const {
+    constexpr std::ptrdiff_t terms_max = 1000;
+    auto const end = std::ranges::upper_bound(terms_, index, {}, &TermStart::index);
+    return {end - std::min(terms_max, end - terms_.begin()), end};
 }
 
 LogIndex Log::last_possible_match(LogIndex index, Term term) const {
@@ -84,6 +137,7 @@ void Log::truncate(LogIndex first) {
         last_ = shed_;
     }
     last_term_ = term_at(last_);
+    std::erase_if(terms_, [first](const TermStart& start) { return start.index >= first; });
 }
 
 void Log::compact(Snapshot snapshot) {
@@ -93,6 +147,9 @@ void Log::compact(Snapshot snapshot) {
         entries_.pop_front();
     }
     heads_.drop_front(std::min(heads_.size(), snapshot.index.value() - start().value()));
+    terms_.erase(terms_.begin(),
+                 std::ranges::upper_bound(terms_, snapshot.index, {}, &TermStart::index));
+    terms_.insert(terms_.begin(), snapshot.terms.begin(), snapshot.terms.end());
     snapshot_bytes_ = encode_snapshot(snapshot);
     snapshot_ = std::move(snapshot);
 }
@@ -104,6 +161,7 @@ void Log::reset(Snapshot snapshot) {
     last_ = shed_;
     last_term_ = snapshot.term;
     whole_bytes_ = 0;
+    terms_ = snapshot.terms;
     snapshot_bytes_ = encode_snapshot(snapshot);
     snapshot_ = std::move(snapshot);
 }

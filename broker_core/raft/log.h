@@ -12,6 +12,7 @@
 #include "broker_core/base/ids.h"
 #include "broker_core/raft/configuration.h"
 
+#include <ranges>
 #include <vector>
 
 namespace broker::raft {
@@ -34,6 +35,9 @@ struct EntryView {
     bool control = false;
     ByteSpan payload;
 };
+
+/// TermStart::mark of a term that begins with this entry.
+std::uint32_t mark_of(const EntryView& first);
 
 /// How much payload the log keeps in memory.
 struct PayloadMemory {
@@ -78,14 +82,27 @@ public:
         CHECK(index > start());
         return unpack(index);
     }
-    /// Whether the log is known to hold an entry with this index and term; (0, 0) always matches.
-    [[nodiscard]] bool matches(LogIndex index, Term term) const {
-        return index >= start() && index <= last_index() && term_at(index) == term;
+    /// TermStart::mark of the entries of this term.
+    [[nodiscard]] std::uint32_t mark_of(Term term) const {
+        for (const TermStart& start : terms_ | std::views::reverse) {
+            if (start.term <= term) {
+                return start.term == term ? start.mark : 0;
+            }
+        }
+        return 0;
+    }
+    /// Whether the log is known to hold an entry with this index, term and mark; (0, 0) always
+    /// matches, and so does an unknown mark.
+    [[nodiscard]] bool matches(LogIndex index, Term term, std::uint32_t mark = 0) const {
+        return index >= start() && index <= last_index() && term_at(index) == term &&
+               (mark == 0 || mark_of(term) == mark || mark_of(term) == 0);
     }
     /// The same, or the snapshot may have replaced such an entry.
-    [[nodiscard]] bool may_match(LogIndex index, Term term) const {
-        return index < start() ? term <= snapshot().term : matches(index, term);
-    }
+    [[nodiscard]] bool may_match(LogIndex index, Term term, std::uint32_t mark = 0) const;
+    /// The first entry that the snapshot's history contradicts; last_index() + 1: none.
+    [[nodiscard]] LogIndex first_conflict(const Snapshot& other) const;
+    /// For a snapshot up to this entry.
+    [[nodiscard]] std::vector<TermStart> terms_up_to(LogIndex index) const;
     /// Whether a candidate's last entry is at least as up to date as the last one here (Raft paper
     /// 5.4.1).
     [[nodiscard]] bool up_to_date(LogIndex index, Term term) const {
@@ -114,6 +131,9 @@ public:
     }
 
     void append(Entry entry) {
+        if (entry.term != last_term_) {
+            note_term(last_.next(), entry);
+        }
         whole_bytes_ += entry.payload.size();
         last_term_ = entry.term;
         entries_.push_back(std::move(entry));
@@ -135,11 +155,13 @@ private:
         return index.value() - start().value() - 1;
     }
     [[nodiscard]] const Entry& unpack(LogIndex index) const;
+    void note_term(LogIndex index, const Entry& first);
     /// Packs the oldest complete entry.
     void shed_next(std::size_t head_bytes);
 
     Snapshot snapshot_;
     Bytes snapshot_bytes_;
+    std::vector<TermStart> terms_;   // those of the snapshot, then those of the entries
     EntryHeads heads_;               // of the entries start() + 1 to shed_
     BlockQueue<Entry> entries_;      // index shed_ + 1 + i is at position i
     LogIndex shed_;                  // Invariant: start() <= shed_ <= last_index().

@@ -25,11 +25,6 @@ enum class MessageKind : std::uint8_t {
     timeout_now,      // start an election at once (thesis 3.10: leadership transfer)
 };
 
-/// Whether messages of this kind have Message::short_of_space instead of Message::force.
-constexpr bool tells_of_space(MessageKind kind) {
-    return kind == MessageKind::append || kind == MessageKind::heartbeat_reply;
-}
-
 struct Message {
     MessageKind kind = MessageKind::heartbeat;
     BrokerId from;
@@ -41,10 +36,6 @@ struct Message {
     /// heartbeat_reply: the sender's disk is full. append: a full disk keeps new records out, so
     /// the follower may store these entries in its reserve.
     bool short_of_space = false;
-    bool counts_records = false;  // the sender knows ControlKind::count_records
-    /// append, snapshot: the offsets of the sender's log count records. A broker of the first
-    /// release would number them differently, so the encoding is one that it rejects.
-    bool needs_counting = false;
     DiskUuid from_disk;  // with `from`, identifies the sending member
     DiskUuid to_disk;  // with `to`, identifies the receiving member: another disk is another member
     /// vote, pre_vote: the candidate's last entry. append: the entry before the first one sent.
@@ -55,8 +46,9 @@ struct Message {
     LogIndex index;
     /// The term of the entry at `index`. heartbeat: at `commit`; rejected append_reply: at `hint`.
     Term log_term;
-    LogIndex commit;  // append, heartbeat: the receiver may commit up to here
-    LogIndex hint;    // rejected append_reply: the last index where the logs may match
+    std::uint32_t mark = 0;  // append, heartbeat, snapshot: TermStart::mark of log_term
+    LogIndex commit;         // append, heartbeat: the receiver may commit up to here
+    LogIndex hint;           // rejected append_reply: the last index where the logs may match
     /// heartbeat, heartbeat_reply: the leader's round, which confirms reads (thesis 6.4).
     std::uint64_t round = 0;
     /// snapshot: the offset of the chunk; snapshot_reply: the offset of the next chunk wanted.
@@ -77,16 +69,14 @@ struct Received {
 
 /// Appends the message to `target`, with its entries or chunk copied from `log`. If the log has
 /// only the heads of the payloads, the entries are copied from `read_back`. Little endian:
-/// kind u8, flags u8 {reject, force or short_of_space, declines_leadership, counts_records,
-/// needs_counting}, from u32, to u32, from_disk u64, to_disk u64, term u64, index u64, log_term
-/// u64, then by kind
+/// kind u8, flags u8 {reject, force, declines_leadership, short_of_space}, from u32, to u32,
+/// from_disk u64, to_disk u64, term u64, index u64, log_term u64, mark u32, then by kind
 ///   append: commit u64, count u32, per entry term u64, control u8, length u32, payload
 ///   append_reply: hint u64
 ///   heartbeat: commit u64, round u64
 ///   heartbeat_reply: round u64
 ///   snapshot: offset u64, total u64, count u32, bytes
 ///   snapshot_reply: offset u64
-/// and with needs_counting one more byte, 0.
 void encode(Bytes& target, const Message& message, const Log& log,
             std::span<const Entry> read_back = {});
 /// The same from `header_bytes` on, with a single allocation; the caller writes the header.

@@ -25,7 +25,6 @@ public:
         message.from_disk = config_.self.disk;
         message.to = to.id;
         message.to_disk = to.disk;
-        message.counts_records = config_.count_records;
         if (message.term == Term{}) {
             message.term = ballot_.term();
         }

@@ -32,9 +32,7 @@
 #include "broker_core/raft/outbox.h"
 #include "broker_core/raft/ready.h"
 #include "broker_core/raft/receiver.h"
-#include "broker_core/raft/released_queries.h"
 #include "broker_core/raft/replicated_log.h"
-#include "broker_core/raft/versions.h"
 
 #include <variant>
 #include <vector>
@@ -53,7 +51,7 @@ struct Stored {
 struct Tick {};
 using Input = std::variant<Tick, const Received*, DurableLog, DurableVote>;
 
-class Raft : public ReleasedRaftQueries<Raft> {
+class Raft {
 public:
     /// Starts as a follower.
     Raft(Config config, Stored stored, Time now, Probes& probes);
@@ -106,7 +104,6 @@ public:
 
     [[nodiscard]] const Ballot& ballot() const { return ballot_; }
     [[nodiscard]] const Membership& membership() const { return log_.membership(); }
-    [[nodiscard]] const Versions& versions() const { return versions_; }
     [[nodiscard]] const Election& election() const { return election_; }
     [[nodiscard]] LeaderView leadership() const { return {std::get_if<Leader>(&role()), log_}; }
 
@@ -124,7 +121,6 @@ private:
     Ballot ballot_;
     ReplicatedLog log_;
     Outbox outbox_;
-    Versions versions_;
     Receiver receiver_;
     Election election_;
 };

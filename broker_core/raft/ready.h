@@ -42,6 +42,12 @@ struct ReadReady {
     bool lost = false;  // the leadership ended before it was confirmed
 };
 
+/// A leader's log contradicts the entries from `first` on (Config::saves_dropped).
+struct Conflict {
+    LogIndex first;
+    bool has_same_term = false;  // as the leader's entry there, so that term has had two leaders
+};
+
 /// The effects of a step, to be performed in the order of the fields.
 struct Ready {
     std::optional<HardState> hard_state;
@@ -57,11 +63,12 @@ struct Ready {
     bool stepped_down = false;
     const char* transfer_failure = nullptr;  // why a leadership transfer ended without success
     std::vector<ReadReady> reads;
+    std::optional<Conflict> conflict;
 
     [[nodiscard]] bool empty() const {
         return messages.empty() && !commit && !append_from && !hard_state && !truncate_from &&
                !install && !became_leader && !stepped_down && wanted.empty() && reads.empty() &&
-               transfer_failure == nullptr;
+               transfer_failure == nullptr && !conflict;
     }
     void clear() {
         hard_state.reset();
@@ -75,6 +82,7 @@ struct Ready {
         stepped_down = false;
         transfer_failure = nullptr;
         reads.clear();
+        conflict.reset();
     }
 };
 

@@ -39,9 +39,12 @@ void Receiver::refuse(const Message& message, LogIndex index) {
     // Skips whole terms at a time. The leader may no longer know the term of an entry that it
     // compacted.
     LogIndex const end = std::min(index, log_.last_index());
-    LogIndex const hint = message.log_term == Term{}
-                              ? end
-                              : log_.entries().last_possible_match(end, message.log_term);
+    const Log& log = log_.entries();
+    LogIndex hint =
+        message.log_term == Term{} ? end : log.last_possible_match(end, message.log_term);
+    if (log.matches(hint, message.log_term) && !log.matches(hint, message.log_term, message.mark)) {
+        hint = log.last_possible_match(hint, message.log_term.previous());  // another leader's
+    }
     outbox_.reply(message, Message{.kind = MessageKind::append_reply,
                                    .reject = true,
                                    .index = index,
@@ -59,7 +62,9 @@ bool Receiver::apply_append(const Message& message, std::span<const EntryView> e
     //    snapshot are committed, so the leader's entries up to there are identical.
     LogIndex const before = message.index;
     bool const in_snapshot = before < log_.start();
-    if (!in_snapshot && !log_.entries().matches(before, message.log_term)) {
+    if (!log_.entries().may_match(before, message.log_term, message.mark)) {
+        // A leader contradicts the snapshot only if a quorum has lost committed entries.
+        CHECK_KEPT(before > log_.start());
         return false;
     }
 
@@ -68,18 +73,24 @@ bool Receiver::apply_append(const Message& message, std::span<const EntryView> e
     //    this node has confirmed since.
     LogIndex at = before.next();
     std::size_t skip = 0;
-    while (skip < entries.size() &&
-           (at <= log_.start() || log_.entries().matches(at, entries[skip].term))) {
-        // A leader contradicts the snapshot only if a quorum has lost committed entries.
-        CHECK_KEPT(log_.entries().may_match(at, entries[skip].term));
-        ++skip;
-        ++at;
+    TermStart current{.term = message.log_term, .mark = message.mark};
+    for (; skip < entries.size() && at <= log_.last_index(); ++skip, ++at) {
+        if (entries[skip].term != current.term) {
+            current = {at, entries[skip].term, mark_of(entries[skip])};
+        }
+        if (!log_.entries().may_match(at, current.term, current.mark)) {
+            CHECK_KEPT(at > log_.start());
+            break;
+        }
     }
     if (skip > 0) {
         probes_.reached(Probe::append_overlapped);
     }
     if (skip < entries.size()) {
         if (at <= log_.last_index()) {
+            if (!may_drop({at, log_.entries().term_at(at) == current.term})) {
+                return true;
+            }
             log_.lower_commit(at);
             log_.truncate(at);
             ++conflicts_;
@@ -100,6 +111,21 @@ bool Receiver::apply_append(const Message& message, std::span<const EntryView> e
     verified_ = std::max(verified_, verified);
     log_.commit_to(std::min(message.commit, verified));
     confirm(message, verified);
+    return true;
+}
+
+bool Receiver::may_drop(Conflict conflict) {
+    const Log& log = log_.entries();
+    if (!config_.saves_dropped ||
+        condition_.saved == Suffix{conflict.first, log.last_index(), log.last_term()}) {
+        return true;
+    }
+    for (LogIndex index = conflict.first; index <= log.last_index(); ++index) {
+        if (index <= log_.anchor() || !log.at(index).control) {
+            outbox_.ready().conflict = conflict;
+            return false;
+        }
+    }
     return true;
 }
 
@@ -153,16 +179,16 @@ void Receiver::note_leader_commit(Time now, LogIndex committed) {
 
 void Receiver::on_snapshot(const Received& received) {
     const Message& message = received.message;
-    if (message.index <= log_.anchor() || log_.entries().matches(message.index, message.log_term)) {
+    if (log_.entries().may_match(message.index, message.log_term, message.mark)) {
         // The log already holds the committed entries that the snapshot covers. Nothing needs to be
         // installed, and the entries after it must be kept (Raft paper, figure 13, step 6).
-        CHECK_KEPT(log_.entries().may_match(message.index, message.log_term));
         incoming_.reset();
         verified_ = std::max(verified_, message.index);
         log_.commit_to(message.index);
         confirm(message, message.index);
         return;
     }
+    CHECK_KEPT(message.index > log_.start());
     bool const continues =
         incoming_ && incoming_->term == message.term && incoming_->index == message.index &&
         incoming_->log_term == message.log_term && incoming_->total == message.total;
@@ -183,6 +209,9 @@ void Receiver::on_snapshot(const Received& received) {
     Result<Snapshot> snapshot = decode_snapshot(incoming_->bytes);
     bool const names_itself =
         snapshot && snapshot->index == message.index && snapshot->term == message.log_term;
+    if (names_itself && !may_drop({log_.entries().first_conflict(*snapshot)})) {
+        return;
+    }
     incoming_.reset();
     if (!names_itself) {
         probes_.reached(Probe::snapshot_corrupt);

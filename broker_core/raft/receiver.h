@@ -54,6 +54,9 @@ private:
 
     /// Returns false if the log lacks the entry before the append.
     bool apply_append(const Message& message, std::span<const EntryView> entries);
+    /// Whether the entries of the conflict may go now. If not, the broker learns of them, and the
+    /// leader repeats its message.
+    bool may_drop(Conflict conflict);
     /// Returns false if the append is empty, or too many are held.
     bool hold(const Received& received);
     void apply_held();

@@ -51,7 +51,8 @@ void ReplicatedLog::install(Snapshot snapshot) {
     LogIndex const index = snapshot.index;
     CHECK(!ready_.append_from);
     CHECK(!ready_.truncate_from);
-    CHECK(!entries_.matches(index, snapshot.term));
+    // With another mark, a recovery would take the old entries for those behind the snapshot.
+    CHECK_KEPT(!entries_.matches(index, snapshot.term));
     CHECK_KEPT(index > anchor());
     if (index <= last_index()) {
         probes_.reached(Probe::snapshot_ends_in_conflict);
@@ -74,7 +75,8 @@ Snapshot ReplicatedLog::snapshot_at(LogIndex index, Bytes state) const {
     CHECK(index >= start());
     CHECK(index <= anchor());
     Term const term = entries_.term_at(index);
-    return Snapshot{index, term, membership_.configuration_at(index), std::move(state)};
+    return Snapshot{index, term, membership_.configuration_at(index), std::move(state),
+                    entries_.terms_up_to(index)};
 }
 
 void ReplicatedLog::compact(Snapshot snapshot) {

@@ -8,10 +8,15 @@
 #include <algorithm>
 
 namespace broker::server {
+namespace {
+
+constexpr std::uint32_t protocol = 2;
+
+}  // namespace
 
 Bytes encode_layout_notice(const ClusterLayout& layout) {
     Bytes datagram = begin_notice(layout.cluster, NoticeKind::layout);
-    append_le(datagram, layout.brokers);
+    append_le(datagram, protocol, layout.brokers);
     for (const std::string& topic : layout.topics) {
         append_le(datagram, static_cast<std::uint32_t>(topic.size()));
         append(datagram, as_bytes(topic));
@@ -24,6 +29,9 @@ std::optional<ClusterLayout> decode_layout_notice(ByteSpan datagram) {
         return std::nullopt;
     }
     ByteReader reader{body_of_notice(datagram)};
+    if (reader.le<std::uint32_t>() != protocol) {
+        return std::nullopt;
+    }
     ClusterLayout layout;
     layout.cluster = ClusterId{load_le<std::uint64_t>(datagram.data())};
     layout.brokers = reader.le<std::uint32_t>();

@@ -5,10 +5,11 @@
 // notice is the first datagram of every link, and brokers replicate only the topics before
 // the first one in which they differ.
 //
-//   datagram := cluster u64, partition u32 = 2^32 - 1, kind u8 = 0xfa, brokers u32, topic*
+//   datagram := cluster u64, partition u32 = 2^32 - 1, kind u8 = 0xf8, protocol u32, brokers u32,
+//               topic*
 //   topic    := length u32, label
 //
-// All integers are little-endian. Brokers of versions that know no such notice ignore it.
+// All integers are little-endian. `protocol` is the version of all datagrams between brokers.
 #pragma once
 
 #include "broker_core/base/bytes.h"
@@ -29,7 +30,7 @@ struct ClusterLayout {
 };
 
 Bytes encode_layout_notice(const ClusterLayout& layout);
-/// nullopt: it is another datagram.
+/// nullopt: it is another datagram, or of another protocol.
 std::optional<ClusterLayout> decode_layout_notice(ByteSpan datagram);
 
 struct Contradiction {

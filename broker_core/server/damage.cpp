@@ -3,7 +3,7 @@
 
 #include "broker_core/wal/base_file.h"
 #include "broker_core/wal/file_image.h"
-#include "broker_core/wal/frame.h"
+#include "broker_core/wal/segment_scan.h"
 
 #include <algorithm>
 
@@ -41,22 +41,22 @@ std::optional<std::uint64_t> bad_segment_part(const wal::FileImage& image, Segme
     return bad_frame(image, id, sealed ? std::optional{successor->previous_length} : std::nullopt);
 }
 
-/// Where the newest segment ends, if it is missing or shorter than the hard state records.
-std::optional<DamagedPlace> lost_end(Disk& disk, const wal::DiskIdentity& identity,
-                                     PartitionId partition,
+/// Where the frames of the newest segment end, if that is before the synced end.
+std::optional<DamagedPlace> lost_end(Disk& disk, const wal::HardStateSlot& slot,
                                      const std::vector<std::string>& segments) {
-    Result<wal::HardStateSlot> const slot = wal::read_hard_state(
-        disk.read_all(wal::hard_state_name(partition)).value_or(Bytes{}), identity, partition);
-    if (!slot || !slot->newest || slot->newest->id == SegmentId{}) {
+    if (slot.synced.segment == SegmentId{}) {
         return std::nullopt;
     }
-    std::string const name = wal::segment_name(partition, slot->newest->id);
-    if (!segments.empty() && segments.back() > name) {
-        return std::nullopt;
+    std::string const name = std::max(wal::segment_name(slot.partition, slot.synced.segment),
+                                      segments.empty() ? std::string{} : segments.back());
+    wal::SegmentScan const scan =
+        wal::scan_segment(wal::read_written(disk, name).value_or(wal::FileImage{name, {}}));
+    if (!scan.header) {
+        return DamagedPlace{name, 0};
     }
-    Result<wal::FileImage> const image = wal::read_written(disk, name);
-    std::uint64_t const size = image ? image->bytes.size() + image->unwritten_bytes : 0;
-    return size < slot->newest->size_bytes ? std::optional{DamagedPlace{name, size}} : std::nullopt;
+    bool const is_short = scan.header->base + scan.end < slot.synced.end ||
+                          (scan.id == slot.synced.segment && scan.size_bytes < slot.format_1_bytes);
+    return is_short ? std::optional{DamagedPlace{name, scan.end}} : std::nullopt;
 }
 
 }  // namespace
@@ -64,7 +64,6 @@ std::optional<DamagedPlace> lost_end(Disk& disk, const wal::DiskIdentity& identi
 std::optional<DamagedPlace> find_damage(Disk& disk, const wal::DiskIdentity& identity,
                                         PartitionId partition) {
     std::vector<std::string> segments;
-    std::optional<DamagedPlace> first;
     for (const std::string& name : disk.list_with_prefix(wal::name_prefix(partition))) {
         std::optional<wal::ParsedName> const parsed = wal::parse_name(name);
         if (!parsed || parsed->partition != partition ||
@@ -83,16 +82,12 @@ std::optional<DamagedPlace> find_damage(Disk& disk, const wal::DiskIdentity& ide
         if (!sound) {
             return DamagedPlace{name, 0};
         }
-        // One bad slot may be a torn update, so a bad segment takes precedence.
-        if (parsed->kind == wal::ParsedName::Kind::hard_state &&
-            !wal::both_slots_readable(image->bytes, partition)) {
-            first = DamagedPlace{name, wal::is_slot_readable(image->bytes, 0, partition)
-                                           ? wal::hard_state_slot_stride
-                                           : 0};
-        }
     }
-    if (std::optional<DamagedPlace> end = lost_end(disk, identity, partition, segments)) {
-        first = std::move(end);
+    std::optional<DamagedPlace> first;
+    if (Result<wal::HardStateSlot> const slot = wal::read_hard_state(
+            wal::read_image(disk, wal::hard_state_name(partition)).value_or(wal::FileImage{}).bytes,
+            identity, partition)) {
+        first = lost_end(disk, *slot, segments);
     }
     std::optional<wal::SegmentHeader> successor;
     for (std::size_t i = segments.size(); i > 0; --i) {  // a header says where its predecessor ends

@@ -13,6 +13,10 @@ namespace broker::server {
 
 namespace {
 
+/// An empty file repeats the directory's token in its name, so that peers still know a directory
+/// that has lost its manifest.
+constexpr std::string_view token_file_prefix = "token";
+
 class DirectoryOpening {
 public:
     DirectoryOpening(const ServerConfig& config, BlockingDisk& files, Log& log)
@@ -32,6 +36,7 @@ public:
 
 private:
     Result<void> read() {
+        files_.disk().drop_cached(manifest_name);  // a wrong read must not outlast a start
         Result<Bytes> const content = files_.disk().read_all(manifest_name);
         if (!content) {
             return content.error().code == ErrorCode::not_found ? begin_manifest()
@@ -80,6 +85,12 @@ private:
         manifest_.topics = topic_labels(topics_);
         if (!has_logs) {
             return {};
+        }
+        for (const std::string& name : names_) {
+            if (std::string_view rest = name; take_field(rest, '-') == token_file_prefix &&
+                                              !name.ends_with(wal::temporary_suffix)) {
+                manifest_.tokens = {{config_.id, take_number<std::uint64_t>(rest, hexadecimal)}};
+            }
         }
         return add_legacy_lists().map([this] { presume_held(); });
     }
@@ -180,7 +191,12 @@ private:
         // An unchanged manifest may be one that a crashed process has renamed, but not synced.
         Result<void> stored = text == stored_text_ ? files_.sync_directory()
                                                    : files_.replace(manifest_name, as_bytes(text));
-        if (stored && is_legacy_label(stored_text_)) {
+        std::string const token_file =
+            fmt::format("{}-{:x}", token_file_prefix, manifest_.tokens.front().number);
+        if (stored && !std::ranges::binary_search(names_, token_file)) {
+            stored = files_.replace(token_file, {});
+        }
+        if (stored && !stored_text_.empty() && !is_current_manifest(stored_text_)) {
             log_.say("has migrated {}: earlier versions of brokerd refuse it from now on",
                      config_.directory);
         }

@@ -3,8 +3,8 @@
 // Clusters with the same --cluster have equal identities, so an identity does not reveal a
 // directory of another cluster. Tokens do: two brokers are foreign to each other if each has met a
 // directory with the other's broker id, and they know no token in common. So an empty directory
-// never counts as foreign. A new token does not replace the earlier ones of its broker: it may be
-// that of a stray process.
+// never counts as foreign. A broker gets a further token only with a replacement disk, which does
+// not replace the earlier ones: it may be that of a stray process.
 #pragma once
 
 #include "broker_core/base/ids.h"

@@ -59,13 +59,14 @@ public:
             return {};
         }
         Result<wal::Reading> const found = read_up_to(SegmentId{UINT64_MAX});
-        if (!found || found->proven_term() > term || found->state_is_cut) {
+        if (!found || found->proven_term() > term || found->lacks_slot) {
             return {};
         }
-        return uncover(*found).map([this](bool is_whole) {
+        return uncover(*found).and_then([this](bool is_whole) {
             if (is_whole) {
                 log_.say("{} goes on with its restored files", label_);
             }
+            return keep_dropped_segments();
         });
     }
 
@@ -74,9 +75,9 @@ public:
         if (Result<wal::Reading> found = read_up_to(SegmentId{UINT64_MAX})) {
             is_whole = raise_term(*found).and_then([&] { return uncover(*found); });
         }
-        return is_whole.map([this](bool is_restored) {
+        return is_whole.and_then([this](bool) { return keep_dropped_segments(); }).map([&] {
             return AcceptedLoss{partition_, find_damage(files_.disk(), identity_, partition_),
-                                is_restored};
+                                *is_whole};
         });
     }
 
@@ -120,17 +121,39 @@ private:
     /// Brings a hard state up to date that is older than the log, or has lost its end.
     Result<void> raise_term(wal::Reading& found) {
         HardState& state = found.slot.state;
-        if (found.proven_term() <= state.term && !found.state_is_cut) {
+        if (found.proven_term() <= state.term && !found.lacks_slot) {
             return {};
         }
         // A state from before a salvage lacks its floor. Without that, the next start would delete
         // the restored segments as stale.
         state = HardState{std::max(found.proven_term(), state.term), identity_.node,
                           found.segment_floor >= state.term ? found.segment_floor : state.floor};
-        return write_both_slots(found.slot).map([this] {
+        return write_state(found.slot).map([this] {
             log_.say("{}: term and vote were out of date. It goes on with the term of its log",
                      label_);
         });
+    }
+
+    /// Copies the segments at and behind the damage, which the log removes once it goes on.
+    Result<void> keep_dropped_segments() {
+        Result<wal::Reading> const found = read_up_to(SegmentId{UINT64_MAX});
+        if (!found || (!found->log.report.damaged && found->slot.state.floor == Term{})) {
+            return {};
+        }
+        for (const std::string& name : found->log.stale) {
+            Result<wal::FileImage> const image = wal::read_written(files_.disk(), name);
+            if (!image || std::ranges::count(found->log.copies, name) > 0) {
+                continue;
+            }
+            if (Result<void> const kept = files_.replace("lost-" + name, image->bytes); !kept) {
+                log_.say("cannot keep a copy of {}: free some space, or move that file elsewhere",
+                         name);
+                return kept;
+            }
+            log_.say("keeps the records of {} at and behind the damage in the file lost-{}", label_,
+                     name);
+        }
+        return {};
     }
 
     /// Returns whether restored files make the log whole again. The floor stays.
@@ -152,7 +175,7 @@ private:
             return false;
         }
         // The hard state comes first, because it must not name a removed segment.
-        return write_both_slots(hidden->slot)
+        return write_state(hidden->slot)
             .and_then([&] { return remove_segments_after(hidden->last_segment); })
             .map([&] { return hidden->is_whole; });
     }
@@ -180,13 +203,9 @@ private:
         return best;
     }
 
-    Result<void> write_both_slots(wal::HardStateSlot slot) {
-        slot.sequence = (slot.sequence + 1) | 1U;  // odd numbers use the first slot
-        Bytes file = wal::encode_hard_state_slot(slot);
-        file.resize(wal::hard_state_slot_stride);
+    Result<void> write_state(wal::HardStateSlot slot) {
         ++slot.sequence;
-        append(file, wal::encode_hard_state_slot(slot));
-        return files_.replace(wal::hard_state_name(partition_), file);
+        return files_.replace(wal::hard_state_name(partition_), wal::encode_hard_state(slot));
     }
 
     /// Newest first, so that a crash leaves a log that an earlier start has read. An index goes

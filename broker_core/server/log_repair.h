@@ -20,9 +20,9 @@ struct AcceptedLoss {
     bool is_restored = false;  // a start had cut the log, and restored files make it whole again
 };
 
-/// Uses the files that an operator has restored, and raises an outdated term, in the partitions
-/// that config.repairs names. Leaves a log alone if it cannot be read: the recovery reports why.
-/// Errors: no_space, io_error.
+/// Uses the files that an operator has restored, raises an outdated term, and copies the segments
+/// that will be given up, in the partitions that config.repairs names. Leaves a log alone if it
+/// cannot be read: the recovery reports why. Errors: no_space, io_error.
 Result<std::vector<AcceptedLoss>> repair_logs(const ServerConfig& config, const Manifest& manifest,
                                               BlockingDisk& files, Log& log);
 

@@ -1,10 +1,11 @@
-// Compares each append with the log before the node does, and copies the records from the segments.
+// Copies the records from the memory or the segments, and keeps the checkpoint.
 #include "broker_core/server/lost_records.h"
 
 #include "broker_core/wal/reading.h"
 
 #include <fmt/core.h>
 
+#include <algorithm>
 #include <utility>
 
 namespace broker::server {
@@ -12,24 +13,6 @@ namespace {
 
 /// The manifest's ids stay below these.
 constexpr std::uint64_t lost_file_ops = op_ids_start(whole_directory) + (std::uint64_t{1} << 39U);
-
-/// The index from which on the message would truncate the log (Raft paper, figure 2, rule 3 of
-/// AppendEntries).
-std::optional<LogIndex> first_conflict(const raft::Received& append, const raft::Log& log) {
-    LogIndex at = append.message.index;
-    if (at >= log.start() && !log.matches(at, append.message.log_term)) {
-        return std::nullopt;
-    }
-    for (const raft::EntryView& entry : append.entries) {
-        if (++at > log.last_index()) {
-            break;
-        }
-        if (at > log.start() && log.term_at(at) != entry.term) {
-            return at;
-        }
-    }
-    return std::nullopt;
-}
 
 }  // namespace
 
@@ -74,39 +57,15 @@ LogIndex LostRecords::known_commit(const Replica& replica) const {
     return raft.commit();
 }
 
-bool LostRecords::holds_back(ByteSpan datagram, const Node& node) {
-    if (datagram.size() <= datagram_header_bytes ||
-        datagram[datagram_header_bytes] != static_cast<std::byte>(raft::MessageKind::append)) {
-        return false;
+Bytes LostRecords::read_batches(const Replica& replica, LogIndex first) const {
+    const raft::Log& log = replica.raft().log();
+    Bytes batches;
+    if (log.is_whole(first)) {
+        for (LogIndex index = first; index <= log.last_index(); ++index) {
+            append(batches, log.at(index).control ? ByteSpan{} : log.at(index).payload);
+        }
+        return batches;
     }
-    PartitionId const partition{load_le<std::uint32_t>(datagram.data() + sizeof(ClusterId))};
-    const Replica* const replica =
-        partition.value() < topics_.partitions().size() ? node.replica(partition) : nullptr;
-    if (replica == nullptr || !replica->serving() ||
-        !raft::decode(datagram.subspan(datagram_header_bytes), received_) ||
-        received_.message.term < replica->raft().term()) {
-        return false;
-    }
-    const raft::Log& log = replica->raft().log();
-    std::optional<LogIndex> const first = first_conflict(received_, log);
-    if (!first ||
-        replica->offsets().end_of(known_commit(*replica)) <= replica->offsets().base_of(*first)) {
-        return false;
-    }
-    Suffix const suffix{partition, *first, {log.last_index(), log.last_term()}};
-    if (released_[partition] == suffix) {
-        needs_restart_ = *first <= replica->raft().anchor();
-        return needs_restart_;
-    }
-    if (!file_) {
-        save(suffix, *replica);
-    } else if (file_->file().lacks_space() && !file_->file().is_busy()) {
-        file_->file().retry_rejected();
-    }
-    return true;
-}
-
-Bytes LostRecords::read_batches(const Suffix& suffix) const {
     Probes unused;
     wal::ReadingLimits limits{.newest_bytes = segment_bytes_,
                               .index_bytes = UINT64_MAX,
@@ -115,25 +74,25 @@ Bytes LostRecords::read_batches(const Suffix& suffix) const {
                               .trust_clean_stop = false,
                               .uses_indexes = false};
     auto const read = [&] {
-        return wal::read_log(disk_, manifest_.current().identity, suffix.partition, limits, unused);
+        return wal::read_log(disk_, manifest_.current().identity, replica.partition(), limits,
+                             unused);
     };
     // A reading keeps only the newest payloads, since a whole log may not fit into memory.
     Result<wal::Reading> found = read();
-    while (found && found->base.index + found->log.heads.size() >= suffix.first &&
+    while (found && found->base.index + found->log.heads.size() >= first &&
            limits.newest_bytes != UINT64_MAX) {
         constexpr std::uint64_t growth = 8;
         limits.newest_bytes =
             limits.newest_bytes > UINT64_MAX / growth ? UINT64_MAX : limits.newest_bytes * growth;
         found = read();
     }
-    Bytes batches;
-    if (!found || last_index_of(found->log, found->base) < suffix.last.index) {
+    if (!found || last_index_of(found->log, found->base) < log.last_index()) {
         log_.say("cannot read all lost records of {} from its log",
-                 topics_.label(suffix.partition));
+                 topics_.label(replica.partition()));
     }
     if (found) {
         for (const wal::RecoveredEntry& entry : found->log.entries) {
-            if (entry.index >= suffix.first && !entry.control) {
+            if (entry.index >= first && !entry.control) {
                 CHECK(entry.shed_bytes == 0);
                 append(batches, entry.payload);
             }
@@ -142,40 +101,79 @@ Bytes LostRecords::read_batches(const Suffix& suffix) const {
     return batches;
 }
 
-void LostRecords::save(const Suffix& suffix, const Replica& replica) {
-    if (replica.wal().progress().stored() < suffix.last.index) {
-        return;  // the segments do not have all entries yet
+std::string LostRecords::file_name(const Replica& replica, LogIndex first, ByteSpan batches) const {
+    std::string const stem = fmt::format("lost-p{}-{}-{}", replica.partition().value(),
+                                         replica.offsets().base_of(first).value(),
+                                         replica.raft().log().term_at(first).value());
+    std::string name = stem + ".log";
+    for (int number = 2; std::ranges::count(disk_.list_with_prefix(name), name) > 0 &&
+                         !std::ranges::equal(disk_.read_all(name).value_or(Bytes{}), batches);
+         ++number) {
+        name = fmt::format("{}-{}.log", stem, number);
     }
-    Offset const from = replica.offsets().base_of(suffix.first);
-    std::string const label = topics_.label(suffix.partition);
-    log_.say("{} has lost records: its leader n{} lacks offsets {} to {}, which were committed",
-             label, received_.message.from.value(), from.value(),
-             replica.offsets().end_of(known_commit(replica)).value() - 1);
-    Bytes const batches = read_batches(suffix);
-    if (batches.empty()) {
-        released_[suffix.partition] = suffix;
-        return;
-    }
-    // No two suffixes begin at the same offset with entries of the same term.
-    std::string name = fmt::format("lost-p{}-{}-{}.log", suffix.partition.value(), from.value(),
-                                   replica.raft().log().term_at(suffix.first).value());
-    log_.say("keeps the records of {} from offset {} on in the file {}", label, from.value(), name);
-    saving_ = suffix;
-    file_.emplace(std::move(name), disk_, ops_);
-    file_->begin(batches);
+    return name;
 }
 
-bool LostRecords::on_disk_done(const DiskDone& done) {
+void LostRecords::on_conflict(const Fact& fact, Node& node) {
+    if (file_) {
+        file_->file().retry_rejected();
+        return;
+    }
+    const Replica* const replica = node.replica(fact.partition);
+    if (replica == nullptr || replica->wal().progress().queued() > 0) {
+        return;  // the segments do not have all entries yet
+    }
+    const raft::Log& log = replica->raft().log();
+    partition_ = fact.partition;
+    saving_ = {fact.index, log.last_index(), log.last_term()};
+    is_permanent_ = fact.index <= replica->raft().anchor();
+    Bytes const batches = read_batches(*replica, fact.index);
+    if (batches.empty()) {
+        release(node);
+        return;
+    }
+    std::string const label = topics_.label(partition_);
+    std::uint32_t const leader = replica->leader().value();
+    std::int64_t const from = replica->offsets().base_of(fact.index).value();
+    std::int64_t const last = replica->offsets().log_end().value() - 1;
+    std::int64_t const committed = replica->offsets().end_of(known_commit(*replica)).value();
+    if (committed > from) {
+        log_.say("{} has lost records: its leader n{} lacks offsets {} to {}, which were committed",
+                 label, leader, from, committed - 1);
+    } else if (fact.kind == FactKind::diverged) {
+        log_.say(
+            "{} has lost records: its leader n{} lacks offsets {} to {}, and their term has had "
+            "two leaders",
+            label, leader, from, last);
+    } else {
+        log_.say(
+            "{} drops offsets {} to {}, which its leader n{} lacks; this broker cannot tell "
+            "whether they were acknowledged",
+            label, from, last, leader);
+    }
+    std::string name = file_name(*replica, fact.index, batches);
+    log_.say("keeps the records of {} from offset {} on in the file {}", label, from, name);
+    file_.emplace(std::move(name), disk_, ops_);
+    file_->begin(batches);
+    file_->file().mark_essential();
+}
+
+void LostRecords::release(Node& node) {
+    needs_restart_ = is_permanent_;
+    node.on_saved(partition_, saving_);
+}
+
+bool LostRecords::on_disk_done(const DiskDone& done, Node& node) {
     if (!file_ || !file_->on_disk_done(done)) {
         return false;
     }
     if (file_->durable()) {
         file_.reset();
         has_reported_full_ = false;
-        released_[saving_.partition] = saving_;
+        release(node);
     } else if (file_->file().lacks_space() && !std::exchange(has_reported_full_, true)) {
-        log_.say("has no space for the lost records of {}: the replica waits until it has",
-                 topics_.label(saving_.partition));
+        log_.say("has no space for the records that {} drops: the replica waits until it has",
+                 topics_.label(partition_));
     }
     return true;
 }

@@ -1,19 +1,18 @@
-// LostRecords: saves committed records before a leader that lacks them makes this broker drop them.
+// LostRecords: saves records before a leader that lacks them makes this broker drop them.
 //
-// Raft rules that out, unless a quorum has lost entries that it had confirmed: brokers returned on
-// older copies of their directories, or their disks lied. The cluster has moved on by then, so this
-// broker must follow. But it holds the leader's conflicting append back until the records are
-// durable in a file of their own, and it tells the operator.
+// Raft drops only uncommitted entries, but a follower cannot check that. A quorum may have lost
+// entries that it had confirmed: brokers returned on older copies of their directories, or their
+// disks lied. And acks=1 acknowledges records before their commit. So the replica waits until the
+// records are durable in a file of their own, and the broker tells the operator.
 //
-// A restarted Raft node does not know its commit index. So the manifest has a checkpoint of it,
-// like the high-watermark checkpoint of Kafka. An old checkpoint only makes the broker notice less.
+// It calls them lost if it knows that they were committed. A restarted Raft node does not know its
+// commit index, so the manifest has a checkpoint of it, like Kafka's high-watermark checkpoint.
 #pragma once
 
 #include "broker_core/broker/node.h"
 #include "broker_core/server/config.h"
 #include "broker_core/server/manifest_store.h"
 
-#include <map>
 #include <optional>
 #include <string>
 
@@ -37,11 +36,11 @@ public:
         }
     }
 
-    /// Whether the node must not get this datagram yet. The leader repeats it.
-    [[nodiscard]] bool holds_back(ByteSpan datagram, const Node& node);
+    /// Takes a fact of the kind `contradicted` or `diverged`, which the node repeats.
+    void on_conflict(const Fact& fact, Node& node);
 
     /// Returns whether the operation belongs to this object.
-    bool on_disk_done(const DiskDone& done);
+    bool on_disk_done(const DiskDone& done, Node& node);
 
     /// The disk reported an error, and the broker must stop; see ManifestStore::failed().
     [[nodiscard]] bool failed() const { return file_ && file_->failed(); }
@@ -51,22 +50,16 @@ public:
     [[nodiscard]] bool needs_restart() const { return needs_restart_; }
 
 private:
-    /// The entries that an append would truncate.
-    struct Suffix {
-        PartitionId partition;
-        LogIndex first;
-        EntryId last;
-
-        friend bool operator==(const Suffix&, const Suffix&) = default;
-    };
-
     void checkpoint(Time now, const Node& node);
     /// By its memory or by the checkpoint.
     [[nodiscard]] LogIndex known_commit(const Replica& replica) const;
-    /// The batches of the suffix, as far as the segments yield them.
-    [[nodiscard]] Bytes read_batches(const Suffix& suffix) const;
-    /// Begins to write the file, unless the log cannot be read.
-    void save(const Suffix& suffix, const Replica& replica);
+    /// The batches from this entry on, as far as the memory or the segments yield them.
+    [[nodiscard]] Bytes read_batches(const Replica& replica, LogIndex first) const;
+    /// A name that no file with another content has.
+    [[nodiscard]] std::string file_name(const Replica& replica, LogIndex first,
+                                        ByteSpan batches) const;
+    /// Lets the replica drop the entries that were saved last.
+    void release(Node& node);
 
     const Topics& topics_;
     Duration interval_;
@@ -78,13 +71,13 @@ private:
     Time next_checkpoint_;
     bool is_stopping_ = false;
     bool needs_restart_ = false;
-    raft::Received received_;  // scratch
 
     // One file is written at a time.
     std::optional<wal::FileReplacement> file_;
-    Suffix saving_;
+    PartitionId partition_;
+    raft::Suffix saving_;
+    bool is_permanent_ = false;  // the node has treated its first entry so
     bool has_reported_full_ = false;
-    std::map<PartitionId, Suffix> released_;  // the last suffix that the node may truncate
 };
 
 }  // namespace broker::server

@@ -16,7 +16,7 @@ void ManifestStore::submit() {
         return;
     }
     is_stale_ = false;
-    std::ranges::set_difference(manifest_.held, listed_, std::back_inserter(being_listed_));
+    being_recorded_ = manifest_;
     write_.emplace(manifest_name, disk_, ops_);
     write_->begin(as_bytes(encode_manifest(manifest_)));
     write_->file().mark_essential();
@@ -28,13 +28,16 @@ std::vector<PartitionId> ManifestStore::on_disk_done(Time now, const DiskDone& d
     if (write_->durable()) {
         write_.reset();
         has_reported_full_ = false;
-        listed_.insert(being_listed_.begin(), being_listed_.end());
-        return std::exchange(being_listed_, {});
+        std::vector<PartitionId> added;
+        std::ranges::set_difference(being_recorded_.held, recorded_.held,
+                                    std::back_inserter(added));
+        recorded_ = std::exchange(being_recorded_, {});
+        return added;
     }
     if (write_->file().lacks_space() && !write_->file().is_busy()) {
         retry_at_ = now + space_interval;
         if (!std::exchange(has_reported_full_, true)) {
-            log_.say("has no space for the file {}: new partitions wait until it has",
+            log_.say("has no space for the file {}: new partitions and moves wait until it has",
                      manifest_name);
         }
     }

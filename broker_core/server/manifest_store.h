@@ -11,7 +11,6 @@
 #include "broker_core/wal/file_replacement.h"
 
 #include <optional>
-#include <set>
 #include <vector>
 
 namespace broker::server {
@@ -20,7 +19,7 @@ class ManifestStore {
 public:
     /// durable: as it is on the disk. The references must outlive this object.
     ManifestStore(Manifest durable, Disk& disk, Log& log)
-        : disk_{disk}, log_{log}, manifest_{std::move(durable)}, listed_{manifest_.held} {}
+        : disk_{disk}, log_{log}, manifest_{std::move(durable)}, recorded_{manifest_} {}
 
     /// With all changes, durable or not.
     [[nodiscard]] const Manifest& current() const { return manifest_; }
@@ -31,8 +30,8 @@ public:
         return manifest_;
     }
 
-    /// Manifest::held as far as it is durable. The address of the set never changes.
-    [[nodiscard]] const std::set<PartitionId>& listed() const { return listed_; }
+    /// As far as it is durable. Its address never changes.
+    [[nodiscard]] const Recorded& recorded() const { return recorded_; }
 
     /// Begins a write if there are changes, or repeats one that found no space.
     void flush(Time now) {
@@ -41,7 +40,8 @@ public:
         }
     }
 
-    /// Takes an operation of whole_directory. Returns the partitions that it has added to listed().
+    /// Takes an operation of whole_directory. Returns the partitions that it has added to
+    /// recorded().
     std::vector<PartitionId> on_disk_done(Time now, const DiskDone& done);
 
     /// The disk reported an error. The kernel reports a failed sync of the directory only once, and
@@ -59,9 +59,8 @@ private:
     Manifest manifest_;
     bool is_stale_ = false;  // manifest_ has changed since the last write began
     std::optional<wal::FileReplacement> write_;
-    // Invariant: listed_ and being_listed_ are disjoint subsets of manifest_.held.
-    std::set<PartitionId> listed_;
-    std::vector<PartitionId> being_listed_;  // by write_
+    Recorded recorded_;
+    Recorded being_recorded_;  // by write_
     Time retry_at_ = Time::never();
     bool has_reported_full_ = false;
 };

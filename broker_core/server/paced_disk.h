@@ -52,9 +52,6 @@ public:
         return disk_.unwritten_end(name);
     }
     void drop_cached(std::string_view name) override { disk_.drop_cached(name); }
-    void release_zeros(std::string_view name, std::uint64_t offset) override {
-        disk_.release_zeros(name, offset);
-    }
     [[nodiscard]] std::uint64_t machine_start() const override { return disk_.machine_start(); }
     FileHandle reopen(std::string_view name) override { return disk_.reopen(name); }
     void close(FileHandle file) override { disk_.close(file); }

@@ -5,7 +5,7 @@
 //               count u32, (broker u32, token u64) * count, topic*
 //   topic    := retention bytes i64, retention ms i64, min in-sync replicas u32
 //
-// All integers are little-endian. Brokers of versions that know no such notice ignore it.
+// All integers are little-endian.
 #pragma once
 
 #include "broker_core/base/bytes.h"

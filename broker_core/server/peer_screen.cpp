@@ -53,17 +53,20 @@ std::vector<Bytes> PeerScreen::introduction(BrokerId peer) const {
 }
 
 std::optional<ByteSpan> PeerScreen::screen(const DatagramReceived& datagram) {
-    auto const found = contradictions_.find(datagram.link);
-    bool const agrees = found == contradictions_.end();
-    if (agrees && !is_notice(datagram.bytes)) {
-        return std::nullopt;
-    }
-    if (std::optional<ClusterLayout> const layout = decode_layout_notice(datagram.bytes)) {
-        on_layout(datagram, *layout);
+    auto const [link, is_new] = links_.try_emplace(datagram.link);
+    if (is_new) {
+        if (std::optional<ClusterLayout> const layout = decode_layout_notice(datagram.bytes)) {
+            on_layout(datagram, *layout);
+        } else {
+            disagree(datagram, {"it runs another release of brokerd; to upgrade, stop all brokers, "
+                                "and then start all with the new release"});
+        }
         return ByteSpan{};
     }
+    const std::optional<Contradiction>& found = link->second;
+    bool const agrees = !found;
     if (std::optional<PeerNotice> const notice = decode_peer_notice(datagram.bytes)) {
-        std::size_t const agreed_topics = agrees ? settings_.size() : found->second.agreed_topics;
+        std::size_t const agreed_topics = agrees ? settings_.size() : found->agreed_topics;
         if (agreed_topics > 0 && notice->tokens.front().broker == datagram.from) {
             on_peer_notice(datagram, *notice, agreed_topics);
         }
@@ -72,7 +75,7 @@ std::optional<ByteSpan> PeerScreen::screen(const DatagramReceived& datagram) {
     if (agrees) {
         return std::nullopt;
     }
-    agreed_part_ = found->second.agreed_part(datagram.bytes, topics_);
+    agreed_part_ = found->agreed_part(datagram.bytes, topics_);
     return agreed_part_;
 }
 
@@ -106,14 +109,26 @@ void PeerScreen::on_peer_notice(const DatagramReceived& datagram, const PeerNoti
         return;
     }
     has_met_own_cluster_ = true;
+    // A voter is a broker on a disk, and a directory that --new-cluster has made claims the first
+    // one.
+    auto const is_first_disk = [&](BrokerId id, DiskUuid disk) {
+        return disk == topics_.formed_with(id).disk;
+    };
+    if (directory == PeerDirectory::replaced && is_first_disk(peer, notice.disk)) {
+        disagree(datagram, {"it has another data directory without --new-disk, so it neither votes "
+                            "nor gets records"});
+        return;
+    }
+    const Manifest& own = manifest_.current();
+    if (classify(notice.tokens, own.tokens) == PeerDirectory::replaced &&
+        is_first_disk(own.identity.node, own.identity.disk)) {
+        log_.say(
+            "n{} has met another data directory of this broker, and ignores this one; if that is "
+            "lost, start on an empty directory with --new-disk instead of --new-cluster",
+            peer.value());
+    }
     if (directory != PeerDirectory::known) {
         remember(manifest_.edit().tokens, notice.tokens.front());
-    }
-    if (directory == PeerDirectory::replaced && notice.disk == topics_.formed_with(peer).disk) {
-        log_.say(
-            "n{} has another data directory without --new-disk: it may lack records that it "
-            "has confirmed",
-            peer.value());
     }
     for (std::size_t topic = 0; topic < std::min(agreed_topics, notice.topics.size()); ++topic) {
         if (notice.topics[topic] != settings_[topic]) {
@@ -127,7 +142,7 @@ void PeerScreen::on_peer_notice(const DatagramReceived& datagram, const PeerNoti
 
 void PeerScreen::disagree(const DatagramReceived& datagram, const Contradiction& found) {
     log_.say("disagrees with n{}: {}", datagram.from.value(), found.how);
-    contradictions_.insert_or_assign(datagram.link, found);
+    links_.insert_or_assign(datagram.link, found);
 }
 
 }  // namespace broker::server

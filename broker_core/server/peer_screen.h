@@ -1,8 +1,8 @@
 // PeerScreen: compares this broker with each peer that opens a link to it, and keeps from the node
 // what the two would understand differently.
 //
-// A link begins with the sender's introduction: a layout notice and a peer notice. Brokers of the
-// first release send none, so a link counts as agreeing until it says otherwise.
+// A link begins with the sender's introduction: a layout notice and a peer notice. The node
+// gets nothing from a link that begins otherwise.
 #pragma once
 
 #include "broker_core/env/log.h"
@@ -31,7 +31,7 @@ public:
     /// they may be none. nullopt: it gets the datagram as it is.
     std::optional<ByteSpan> screen(const DatagramReceived& datagram);
 
-    void on_closed(ConnectionId link) { contradictions_.erase(link); }
+    void on_closed(ConnectionId link) { links_.erase(link); }
 
     /// Whether a majority of the brokers belongs to another cluster than this data directory, and
     /// no peer of its own cluster has connected.
@@ -52,7 +52,7 @@ private:
     ClusterLayout layout_;
     std::vector<TopicSettings> settings_;
     InheritedTopics inherited_;
-    std::map<ConnectionId, Contradiction> contradictions_;  // by link
+    std::map<ConnectionId, std::optional<Contradiction>> links_;
     std::set<BrokerId> foreign_;
     bool has_met_own_cluster_ = false;
     Bytes agreed_part_;

@@ -18,7 +18,7 @@ NodeConfig node_config(const ServerConfig& config, const ManifestStore& manifest
             .brokers = config.brokers,
             .decompressor = config.decompressor,
             .first_fresh = first_fresh(manifest.current(), *config.topics),
-            .listed = &manifest.listed()};
+            .recorded = &manifest.recorded()};
 }
 
 }  // namespace
@@ -99,8 +99,10 @@ void Server::say_recovery(const wal::RecoveryReport& report) {
                     : "its peers must repair it, which takes a majority without this broker");
         say_damage(report.partition);
     } else if (report.torn) {
-        machine_.log.say("{} recovered, a torn tail is truncated: {} bytes that were not synced",
-                         topics_.label(report.partition), report.bytes_cut);
+        machine_.log.say(
+            "{} recovered, a torn tail is truncated: {} unreadable bytes, of which no sync is "
+            "recorded",
+            topics_.label(report.partition), report.bytes_cut);
     }
 }
 
@@ -130,6 +132,10 @@ const Event& Server::step(Instant now, const Event& event) {
 }
 
 const Event& Server::step_node(Instant now, const Event& event) {
+    if (lost_.needs_restart()) {
+        node_.halt(now);
+        return event;
+    }
     if (const auto* const done = std::get_if<DiskDone>(&event)) {
         on_disk_done(now, event, *done);
         return event;
@@ -154,14 +160,7 @@ const Event& Server::step_node(Instant now, const Event& event) {
 
 const Event& Server::on_datagram(Instant now, const Event& event,
                                  const DatagramReceived& datagram) {
-    std::optional<ByteSpan> part = peers_.screen(datagram);
-    if (lost_.holds_back(part.value_or(datagram.bytes), node_)) {
-        part = ByteSpan{};
-    }
-    if (lost_.needs_restart()) {
-        node_.halt(now);
-        return event;
-    }
+    std::optional<ByteSpan> const part = peers_.screen(datagram);
     if (!part) {
         node_.step(now, event);
         return event;
@@ -175,13 +174,13 @@ void Server::on_disk_done(Instant now, const Event& event, const DiskDone& done)
     PartitionId const partition = partition_of(done.op);
     if (partition == whole_directory) {
         std::vector<PartitionId> listed;
-        if (!lost_.on_disk_done(done)) {
+        if (!lost_.on_disk_done(done, node_)) {
             listed = manifest_.on_disk_done(now.monotonic, done);
         }
-        if (manifest_.failed() || lost_.failed()) {
+        if (manifest_.failed() || lost_.failed() || lost_.needs_restart()) {
             node_.halt(now);
         } else {
-            node_.serve_listed(now, listed);
+            node_.on_recorded(now, listed);
         }
         return;
     }
@@ -219,7 +218,13 @@ void Server::after_step(Time now) {
         if (fact.kind == FactKind::serving || fact.kind == FactKind::appended ||
             fact.kind == FactKind::committed || fact.kind == FactKind::installed) {
             note_members(fact.partition);
+        } else if (fact.kind == FactKind::contradicted || fact.kind == FactKind::diverged) {
+            lost_.on_conflict(fact, node_);
         }
+    }
+    if (auto const [wishes, changes] = node_.wishes();
+        std::exchange(wish_changes_, changes) != changes) {
+        manifest_.edit().wishes = wishes;
     }
     lost_.maybe_checkpoint(now, node_);
     manifest_.flush(now);

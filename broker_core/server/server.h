@@ -103,6 +103,7 @@ private:
     Event substitute_ = DeadlineReached{};  // the last event that the node got instead of another
     Time deadline_ = Time::never();         // the earliest one of all parts but the node
     Time foreign_since_ = Time::never();
+    std::uint64_t wish_changes_ = 0;  // that the manifest has
     bool stopped_as_foreign_ = false;
 };
 

@@ -20,12 +20,11 @@ namespace broker::wal {
 class Bases {
 public:
     Bases(const LogEnv& env, const HardStateFile& hard_state, Progress& progress,
-          Segments& segments, NextSegments& next, Indexer& indexer, Garbage& garbage)
+          Segments& segments, Indexer& indexer, Garbage& garbage)
         : env_{env},
           hard_state_{hard_state},
           progress_{progress},
           segments_{segments},
-          next_{next},
           indexer_{indexer},
           garbage_{garbage},
           files_{env.partition, env.identity, env.disk, env.ops} {}
@@ -37,10 +36,10 @@ public:
     /// Writes the installed base once nothing stands in its way. Requires installing().
     void maybe_write_installed();
     /// Removes the segments that the newest durable base covers, and the older bases.
-    void remove_covered(DiskSpace space);
+    void remove_covered();
 
     /// Returns whether the operation belongs to a base.
-    bool on_disk_done(const DiskDone& done, DiskSpace space);
+    bool on_disk_done(const DiskDone& done);
     void retry_rejected() { files_.retry_rejected(); }
 
     [[nodiscard]] const BaseFiles& files() const { return files_; }
@@ -57,13 +56,12 @@ private:
         bool submitted = false;
     };
 
-    void on_durable(LogIndex base, DiskSpace space);
+    void on_durable(LogIndex base);
 
     const LogEnv& env_;
     const HardStateFile& hard_state_;
     Progress& progress_;
     Segments& segments_;
-    NextSegments& next_;
     Indexer& indexer_;
     Garbage& garbage_;
     BaseFiles files_;

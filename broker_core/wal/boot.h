@@ -7,15 +7,15 @@
 //   frames, headers, names or unreadable sectors of  | salvage_log(): the entries before the
 //   segments                                         | damage
 //   the end, according to a clean-shutdown mark      | unchanged
-//   one copy of a mirrored slot                      | unchanged, and not damaged
+//   some copies of the hard state                    | unchanged, and not damaged
 //   the newest base                                  | starts from an older base, else from none
-//   both hard-state slots, their file, or one slot   | does not start: it could vote twice in
-//   in an unreadable sector                          | one term
+//   all copies of the hard state, or their file      | does not start: it could vote twice in
+//                                                    | one term
 //   the hard state is older than other files prove   | does not start, for the same reason
 //   a file that is entirely unreadable               | does not start: the error may be temporary
 //
 // A log that continues lacks entries that it may have confirmed. So the first thing to become
-// durable, in both slots, is a new term, in which nothing was confirmed, with the term before it as
+// durable is a new term, in which nothing was confirmed, with the term before it as
 // the floor (HardState). Only then does a new segment replace the damaged one. Files that are no
 // longer part of the log are kept until a leader sends entries: they may be the only copy. After a
 // crash during this procedure, the next boot finds the damage or the floor again; later damage
@@ -67,8 +67,6 @@ private:
         done,
     };
 
-    void release_unused_ends(const std::vector<UnusedEnd>& unused,
-                             std::optional<NewestSegment>& newest);
     void sync_directory();
 
     const LogEnv& env_;
@@ -79,7 +77,7 @@ private:
     Phase phase_ = Phase::closed;
     bool failed_ = false;
     OpId directory_sync_;                   // in flight; 0: none
-    std::vector<UnusedEnd> deferred_ends_;  // truncated once the new hard state is durable
+    std::vector<UnusedEnd> deferred_ends_;  // truncated once no hard state has their size
     std::uint64_t hard_state_number_ = 0;   // of the slot that records the end of the tail
 };
 

@@ -7,7 +7,7 @@
 //       4  payload_crc  u32  CRC-32C of payload and padding: if the payload is damaged, the header
 //                            still identifies the entry
 //       8  length       u32  payload bytes
-//      12  flags        u16  entry | truncate | group_end | control | padded
+//      12  flags        u16  entry | truncate | group_end | control
 //      14  version      u16  = frame_version, never 0, so that zeros are never a frame
 //      16  index        u64  of the entry; truncate: the first index removed
 //      24  term         u64
@@ -16,9 +16,7 @@
 //      44  reserved     u32  = 0
 //
 // A frame starts at a multiple of 8, and its header never straddles a 512-byte sector: if fewer
-// than 48 bytes are left in a sector, they are zeros and the frame starts in the next one. A padded
-// frame is followed by zeros up to the end of its sector, which count as part of the frame. A group
-// that ends with one shares no sector with the next group, whose write may tear (pad_groups).
+// than 48 bytes are left in a sector, they are zeros and the frame starts in the next one.
 //
 // Worked example: segment 1, an entry of 100 bytes at offset 512: header 512..559, payload
 // 560..659, zeros 660..663; next frame at 664. A frame ending at 1000 is followed by one at 1024.
@@ -50,7 +48,6 @@ enum FrameFlag : std::uint16_t {
     frame_truncate = 2,   // removes every entry from `index` on
     frame_group_end = 4,  // the last frame of a group that is synced together
     frame_control = 8,    // with frame_entry: an entry of the broker, not of a client
-    frame_padded = 16,    // with frame_group_end: the next frame starts in the next sector
 };
 
 struct FrameHeader {
@@ -84,8 +81,7 @@ constexpr std::uint64_t sector_end(std::uint64_t offset) {
 
 /// The end of a frame that starts at `offset`, padding included.
 constexpr std::uint64_t frame_end(std::uint64_t offset, const FrameHeader& header) {
-    std::uint64_t const end = offset + frame_bytes(header.length);
-    return (header.flags & frame_padded) != 0 ? sector_end(end) : end;
+    return offset + frame_bytes(header.length);
 }
 
 /// Appends a frame to `target`, whose size must already match the start of the frame. Returns the
@@ -93,10 +89,10 @@ constexpr std::uint64_t frame_end(std::uint64_t offset, const FrameHeader& heade
 std::uint32_t encode_frame(Bytes& target, const FrameHeader& header, ByteSpan payload,
                            SegmentId segment, std::uint64_t offset);
 
-/// Marks the frame encoded at `at` in `buffer` as the end of a group. flags: group_end, and padded
-/// if the caller pads the group. Returns the new header checksum.
-std::uint32_t mark_group_end(Bytes& buffer, std::size_t at, SegmentId segment, std::uint64_t offset,
-                             std::uint16_t flags = frame_group_end);
+/// Marks the frame encoded at `at` in `buffer` as the end of a group. Returns the new header
+/// checksum.
+std::uint32_t mark_group_end(Bytes& buffer, std::size_t at, SegmentId segment,
+                             std::uint64_t offset);
 
 /// Decodes the header at the start of `bytes`, which begin `offset` bytes into `segment`. Returns
 /// nullopt unless checksum, version and position are valid and the length fits into the bytes and
@@ -126,8 +122,7 @@ struct SegmentHeader {
     SegmentId previous;  // 0: this is the first segment
     std::uint64_t previous_length = 0;
     std::uint32_t previous_chain = 0;  // header_crc of the last valid frame before this segment
-    /// Of the hard state, if a start made this segment for a damaged log; else 0. Older brokers
-    /// write zeros here, and ignore the field.
+    /// Of the hard state, if a start made this segment for a damaged log; else 0.
     Term floor = {};
 
     friend bool operator==(const SegmentHeader&, const SegmentHeader&) = default;

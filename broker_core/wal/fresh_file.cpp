@@ -13,16 +13,6 @@ void FreshFile::begin() {
     add(Part{});
 }
 
-void FreshFile::begin_with(std::string old) {
-    CHECK(phase_ == Phase::idle);
-    phase_ = Phase::writing;
-    file_ = OpenFile{*disk_, disk_->reopen(old)};
-    old_name_ = std::move(old);
-    Part part;
-    part.kind = Kind::reuse;
-    add(std::move(part));
-}
-
 void FreshFile::mark_essential() {
     essential_ = true;
     disk_->mark_essential(file_.handle());
@@ -69,9 +59,6 @@ void FreshFile::submit(Part& part) {
                 mark_essential();
             }
             break;
-        case Kind::reuse:
-            disk_->rename(part.op, old_name_, temporary_name());
-            break;
         case Kind::write:
             disk_->write(part.op, file_.handle(), part.offset + part.written,
                          ByteSpan{part.data}.subspan(part.written));
@@ -104,15 +91,10 @@ void FreshFile::rename() {
 }
 
 bool FreshFile::is_renaming() const {
-    bool const takes_old =
-        !parts_.empty() && parts_.front().kind == Kind::reuse && parts_.front().op != OpId{};
-    return takes_old || (phase_ == Phase::renaming && op_ != OpId{});
+    return phase_ == Phase::renaming && op_ != OpId{};
 }
 
 void FreshFile::start_over() {
-    if (parts_.front().kind == Kind::reuse && parts_.front().done) {
-        parts_.front().kind = Kind::create;  // the old file already has its new name
-    }
     for (Part& part : parts_) {
         part.done = false;
         part.written = 0;
@@ -203,9 +185,6 @@ void FreshFile::on_sync_done(DiskOutcome outcome) {
     if (outcome == DiskOutcome::ok) {
         phase_ = Phase::prepared;
         wants_space_ = false;
-        for (const Part& part : parts_) {
-            size_bytes_ = std::max(size_bytes_, part.offset + part.data.size());
-        }
         parts_.clear();
     } else if (outcome == DiskOutcome::no_space) {
         // The state of bytes whose sync was rejected is unknown, whatever a later sync reports.

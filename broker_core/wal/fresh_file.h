@@ -25,9 +25,6 @@ public:
 
     /// Creates the temporary file. Then call write() and allocate() as needed, and finally seal().
     void begin();
-    /// The same, but reuses the existing file `old` under the new name. Its content remains until
-    /// it is overwritten.
-    void begin_with(std::string old);
     /// See Disk::mark_essential(). Requires begin().
     void mark_essential();
     void write(std::uint64_t offset, ByteSpan data);
@@ -44,8 +41,6 @@ public:
 
     /// Written and synced under its temporary name.
     [[nodiscard]] bool prepared() const { return phase_ >= Phase::prepared; }
-    /// Requires prepared(). A reused file may be longer.
-    [[nodiscard]] std::uint64_t size_bytes() const { return size_bytes_; }
     [[nodiscard]] bool rename_submitted() const { return phase_ >= Phase::renaming; }
     [[nodiscard]] bool renamed() const { return phase_ == Phase::renamed; }
     /// Whether a rename is in flight. No other operation may remove the file meanwhile.
@@ -69,12 +64,12 @@ public:
 
 private:
     enum class Phase : std::uint8_t { idle, writing, syncing, prepared, renaming, renamed };
-    enum class Kind : std::uint8_t { create, reuse, write, allocate };
+    enum class Kind : std::uint8_t { create, write, allocate };
 
     /// The operations that make up the file. Kept until the sync completes, since all may need a
     /// retry.
     struct Part {
-        Kind kind = Kind::create;  // create or reuse: the first part
+        Kind kind = Kind::create;  // create: the first part
         std::uint64_t offset = 0;  // allocate: the size
         Bytes data;
         std::uint64_t written = 0;  // bytes already written, if the write was cut short
@@ -92,14 +87,12 @@ private:
     void start_over();
 
     std::string name_;
-    std::string old_name_;
     Disk* disk_;
     OpIds* ops_;
     OpenFile file_;
     Phase phase_ = Phase::idle;
     std::vector<Part> parts_;  // the create first
     OpId op_;                  // the sync or rename in flight; 0: none
-    std::uint64_t size_bytes_ = 0;
     bool essential_ = false;
     bool sealed_ = false;
     bool failed_ = false;

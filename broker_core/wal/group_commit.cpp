@@ -72,7 +72,7 @@ bool GroupCommit::on_disk_done(Time now, const DiskDone& done) {
 // Writes
 
 void GroupCommit::submit_writes() {
-    if (groups_.back().submitted || !segments_.is_active_recorded()) {
+    if (groups_.back().submitted) {
         return;
     }
     for (Group& group : groups_) {
@@ -257,7 +257,7 @@ void GroupCommit::on_sync_done(Time now, std::vector<Sync>::iterator sync, DiskO
         return;
     }
     sync->op = OpId{};
-    if (env_.tuning.frontier_slot && sync->groups > 0) {
+    if (sync->groups > 0) {
         const Group& last = groups_[sync->groups - 1];
         sync->hard_state_number = hard_state_.store(SyncedEnd{last.segment, last.end});
     }

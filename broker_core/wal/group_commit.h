@@ -1,6 +1,7 @@
 // GroupCommit: writes each closed group of frames with one write, and syncs the written ones.
 //
-// A sync covers the groups whose writes had completed when it was submitted. In mode `fsync` every
+// A sync covers the groups whose writes had completed when it was submitted. They are durable once
+// the hard state has recorded their end, too (hard_state.h). In mode `fsync` every
 // group is synced at once; in `write_cache` after a time or a number of bytes; in `none` only on
 // request and at the end of a segment. A group with a truncation is synced before any later group
 // is written.
@@ -80,7 +81,7 @@ public:
     void maybe_sync(Time now);
     /// Returns whether the operation is the write or the sync of a group.
     bool on_disk_done(Time now, const DiskDone& done);
-    /// Finishes the completed syncs whose end, if the hard state records it, is durable there.
+    /// Finishes the completed syncs whose end is durable in the hard state.
     void finish_syncs();
     void retry_rejected();
 

@@ -1,17 +1,16 @@
-// Term and vote of one partition, in two slots, so that a torn update never loses both.
+// The hard state of one partition: term, vote, and how far its log is synced.
 //
-// An update writes the older slot and syncs it; only then is the state durable. Term and vote
-// change together, in one write. At boot, the state moves to a new file (temporary name, sync,
-// rename, sync of the directory) before the first vote: the slot that was read may exist only in
-// the page cache, and the other may be the only durable one.
+// The log alone cannot prove its own end: damage there looks like a write that a power loss cut
+// short, or like no write at all. So entries count as durable only once their sync has completed
+// and this file has then recorded their end (protocol-aware recovery, Alagappan et al., FAST'18).
 //
-// A slot may also record how far the log was synced, for recovery. No later frame proves that the
-// last synced frames were durable; without this record, bit rot in them looks like a write that a
-// power loss cut short. Likewise, no later segment names the newest one, so a slot may do that.
+// The file has three copies of one slot, a block apart. An update overwrites all of them with one
+// write, and syncs. The end of the process can cut one copy short and a power loss can tear
+// another, so the third has the old or the new state. After the sync each copy has the new one, so
+// damage either changes nothing or leaves no readable copy. It never brings back an older vote.
 //
-// Damage to the newer slot would look like a torn update. So each slot may have a mirror, two
-// blocks further on, which the same sync covers. Older brokers ignore the mirrors and the newest
-// segment, and drop both when they start.
+// At boot, the state moves to a new file (temporary name, sync, rename, sync of the directory)
+// before the first vote: the slot that was read may exist only in the page cache.
 #pragma once
 
 #include "broker_core/base/hard_state.h"
@@ -35,54 +34,40 @@ struct DiskIdentity {
 };
 
 inline constexpr std::uint64_t hard_state_slot_stride = 4096;
-inline constexpr std::uint64_t hard_state_slot_bytes = 60;
-inline constexpr std::uint64_t hard_state_slot_bytes_max = 100;  // with both trailers
-inline constexpr std::uint64_t hard_state_mirror_offset = 2 * hard_state_slot_stride;
+inline constexpr std::uint64_t hard_state_slot_bytes = 76;
+inline constexpr std::uint64_t hard_state_copies = 3;
 
-/// The log is durable up to `end`, a position in this segment. Segment 0: unknown.
+/// The log is durable up to `end`, a position in this segment. Segment 0: nothing is known. A
+/// salvage continues at an earlier position, but in a later segment.
 struct SyncedEnd {
     SegmentId segment;
     WalPosition end;
 
-    friend bool operator==(const SyncedEnd&, const SyncedEnd&) = default;
+    friend auto operator<=>(const SyncedEnd&, const SyncedEnd&) = default;
 };
 
-/// A segment whose name and size are durable. Only a newer one may replace it. Segment 0: unknown.
-struct NewestSegment {
-    SegmentId id;
-    std::uint64_t size_bytes = 0;  // the log lowers it durably before it truncates the file
-
-    [[nodiscard]] bool is_later_than(const NewestSegment& other) const {
-        return id > other.id || (id == other.id && size_bytes < other.size_bytes);
-    }
-};
-
-/// One slot: {sequence u64, term u64, vote u32, boots u32, cluster u64, node u32, disk u64,
-/// partition u32, floor u64, crc u32}, little endian. Two optional trailers follow, each with the
-/// crc u32 of the slot so far: at byte 60 the synced end {segment u64, end u64, crc}, at byte 80
-/// the newest segment {id u64, size u64, crc}.
+/// {sequence u64, term u64, vote u32, boots u32, cluster u64, node u32, disk u64, partition u32,
+/// floor u64, segment u64, end u64, crc u32}, little endian.
 struct HardStateSlot {
-    std::uint64_t sequence = 0;  // the slot with the larger one is current
+    std::uint64_t sequence = 0;  // the slot with the largest one is current
     HardState state;
     std::uint32_t boots = 0;  // incarnations on this disk that reached service
     DiskIdentity identity;
     PartitionId partition;
     SyncedEnd synced = {};
-    std::optional<NewestSegment> newest = {};  // nullopt: the log does not track it
+    /// Only in a file of format 1, which knows no end: the size of synced.segment, or 0.
+    std::optional<std::uint64_t> format_1_bytes = {};
 };
-Bytes encode_hard_state_slot(const HardStateSlot& slot);
+/// The content of the whole file.
+Bytes encode_hard_state(const HardStateSlot& slot);
+/// Decodes the slot that the bytes begin with, of either format.
 std::optional<HardStateSlot> decode_hard_state_slot(ByteSpan bytes);
 
-/// Returns the current slot of a file, with the latest trailers of all slots. Errors: damaged, if
-/// no slot is readable (assuming "term 0" would permit a second vote); foreign, if it belongs to
-/// another cluster, node or disk. A slot of another partition, or one in the position of the other
-/// slot, is a misdirected write and counts as unreadable.
+/// Returns the current slot of a file. Errors: damaged, if no slot is readable (assuming "term 0"
+/// would permit a second vote); foreign, if it belongs to another cluster, node or disk. A slot of
+/// another partition is a misdirected write, and counts as unreadable.
 Result<HardStateSlot> read_hard_state(ByteSpan file, const DiskIdentity& identity,
                                       PartitionId partition);
-/// Whether the slot at this offset, or its mirror, is readable.
-bool is_slot_readable(ByteSpan file, std::uint64_t at, PartitionId partition);
-/// If one slot is unreadable, a power loss may have cut an update short, or a read error occurred.
-bool both_slots_readable(ByteSpan file, PartitionId partition);
 
 /// The open hard-state file of one incarnation.
 class HardStateFile {
@@ -97,7 +82,7 @@ public:
 
     /// Starts to move the state to a new file, which holds `recovered` with an incremented boot
     /// count. The caller renames it once fresh_file().prepared(), then syncs the directory.
-    void begin(const HardStateSlot& recovered, bool mirrored = false);
+    void begin(const HardStateSlot& recovered);
     [[nodiscard]] FreshFile& fresh_file() { return fresh_file_; }
 
     /// Submits a new state and returns its number. Replaces a state that is not being written yet.
@@ -105,8 +90,6 @@ public:
     /// The same for the synced end of the log. An end that is not later than the last one is
     /// ignored.
     std::uint64_t store(const SyncedEnd& synced);
-    /// The same for the newest segment. Returns 0 if the slots do not track it.
-    std::uint64_t store(const NewestSegment& newest);
     /// Everything up to this number is durable.
     [[nodiscard]] std::uint64_t durable_number() const { return durable_number_; }
     /// The number and the value of the newest term and vote submitted.
@@ -141,12 +124,10 @@ private:
     Probes& probes_;
     FreshFile fresh_file_;
     HardStateSlot slot_;  // the newest values submitted, and the sequence of the last slot written
-    bool mirrored_ = false;
 
-    HardState writing_;              // in flight
-    OpId pending_op_;                // the write or sync of a slot in flight; 0: none
-    Bytes slot_bytes_;               // of the slot being written
-    std::uint64_t slot_offset_ = 0;  // of the slot, then of its mirror
+    HardState writing_;  // in flight
+    Bytes content_;      // of the file, while it is being written
+    OpId pending_op_;    // the write or sync in flight; 0: none
     bool syncing_ = false;
     bool rejected_ = false;  // the slot waits for space
 

@@ -75,29 +75,14 @@ void NextSegments::close_abandoned() {
 // ---------------------------------------------------------------------------------------------
 // The spare file
 
-bool NextSegments::wants_spare() const {
-    return !spare_ && env_.tuning.preallocate && queue_.empty() && !stopping_;
-}
-
 void NextSegments::maybe_create_spare() {
-    if (!wants_spare()) {
+    if (spare_ || !env_.tuning.preallocate || !queue_.empty() || stopping_) {
         return;
     }
     spare_.emplace(segment_name(env_.partition, last_id_.next()), env_.disk, env_.ops);
     spare_->begin();
     spare_->allocate(env_.tuning.segment_bytes);
     env_.probes.reached(Probe::segment_reserved);
-}
-
-bool NextSegments::maybe_recycle(SegmentId obsolete) {
-    if (!env_.tuning.recycle || !wants_spare() || last_size_bytes_ < env_.tuning.segment_bytes) {
-        return false;
-    }
-    spare_.emplace(segment_name(env_.partition, last_id_.next()), env_.disk, env_.ops);
-    spare_->begin_with(segment_name(env_.partition, obsolete));
-    spare_->allocate(env_.tuning.segment_bytes);
-    env_.probes.reached(Probe::segment_recycled);
-    return true;
 }
 
 void NextSegments::release_spare() {

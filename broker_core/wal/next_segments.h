@@ -55,9 +55,6 @@ public:
     /// The file for the segment after the last one: space allocated, no content yet.
     [[nodiscard]] const std::optional<FreshFile>& spare() const { return spare_; }
     void maybe_create_spare();
-    /// Returns whether the obsolete segment becomes the spare file. Its old frames are invalid
-    /// there, since the segment id is part of every checksum.
-    bool maybe_recycle(SegmentId obsolete);
     /// For a clean stop: removes the spare file, and creates no other.
     void release_spare();
 
@@ -82,7 +79,6 @@ public:
     bool shrink_only_segment(std::uint64_t end);
 
 private:
-    [[nodiscard]] bool wants_spare() const;
     bool on_segment_done(SegmentFile& segment, const DiskDone& done);
     void close_abandoned();
     [[nodiscard]] std::uint64_t least_size_of(const SegmentFile& segment, std::uint64_t end) const;

@@ -31,7 +31,6 @@ struct Reply {
 enum class Level : std::uint8_t {
     written,  // its write completed: survives a crash of the process
     stored,   // as the durability mode requires: written or synced (Durability)
-    synced,   // a sync submitted after its write completed: survives a power loss
 };
 
 /// A promise opens, and its reply leaves, when all its requirements are met.

@@ -4,7 +4,8 @@
 // intact tail or accept an outdated vote. So a doubtful result is read again, a limited number of
 // times, until a result is not doubtful or two reads are identical. The page cache would repeat
 // wrong data, so each further read comes from the media. If more than the tail is in doubt, segment
-// indexes no longer stand for their segments.
+// indexes no longer stand for their segments. An outdated hard state raises no doubt, so that file
+// is always read twice.
 #pragma once
 
 #include "broker_core/base/probes.h"
@@ -43,11 +44,9 @@ struct Reading {
     std::optional<CleanMark> mark;
     Base base;
     HardStateSlot slot;
-    bool lacks_other_slot = false;
-    bool state_is_cut = false;  // the file ends before that slot, which no torn update explains
+    bool lacks_slot = false;  // a hard state of format 1 has lost a slot, which may be the newer
     RecoveredLog log;
-    /// The files are not as a clean stop leaves them: a torn tail, damage, an unreadable slot or
-    /// mark.
+    /// The files are not as a clean stop leaves them: a torn tail, damage, an unreadable mark.
     bool doubtful = false;
     FoundIndexes indexes;
     /// The log is damaged, and the payloads that salvage_log() needs were not kept.

@@ -308,8 +308,9 @@ Result<RecoveredLog> recover_log(const std::vector<SegmentScan>& segments,
     if (!chain) {
         return tl::unexpected{chain.error()};
     }
-    if (slot.newest && lacks_newest(*chain, *slot.newest)) {
-        return fail(ErrorCode::damaged, "wal: the newest segment is missing or has lost its end");
+    const SyncedEnd& synced = slot.synced;
+    if ((chain->empty() ? SegmentId{} : chain->back()->id) < synced.segment) {
+        return fail(ErrorCode::damaged, "wal: the newest segment is missing");
     }
     if (chain->empty()) {
         bool const nothing_expected = segments.empty() && base.index == LogIndex{};
@@ -352,9 +353,13 @@ Result<RecoveredLog> recover_log(const std::vector<SegmentScan>& segments,
     if (last.indexed) {
         proven = std::max(proven, last_header.base + last.end);
     }
-    if (const SyncedEnd& synced = slot.synced; synced.segment == last.id) {
-        if (last_header.base + last.end < synced.end) {
-            return fail(ErrorCode::damaged, "wal: bad frame before the synced end");
+    // A start copies frames to the same positions of a later segment, before it records that one.
+    if (last_header.base + last.end < synced.end) {
+        return fail(ErrorCode::damaged, "wal: the log ends before its synced end");
+    }
+    if (synced.segment == last.id) {
+        if (!last.indexed && last.size_bytes < slot.format_1_bytes) {
+            return fail(ErrorCode::damaged, "wal: the newest segment has lost its end");
         }
         proven = std::max(proven, synced.end);
     }
@@ -405,6 +410,7 @@ Result<RecoveredLog> recover_log(const std::vector<SegmentScan>& segments,
             return fail(ErrorCode::damaged, "wal: the log lacks the last entry of its base");
         }
         SegmentHeader fresh = log.fresh;
+        fresh.base = last_header.base + last.end;
         fresh.previous = SegmentId{};
         fresh.previous_length = 0;
         fresh.previous_chain = 0;

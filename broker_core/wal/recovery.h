@@ -11,10 +11,9 @@
 //   before the defined end of a segment that has a successor      | damaged: it was sealed
 //   a segment with a successor is missing or has a bad header     | damaged
 //   the hard state names a segment after the last one             | damaged: that one is missing
-//   that segment is shorter than the hard state records           | damaged: the file was cut
 //   a segment outside the chain, in any state                     | stale: removed
 //   last segment, a later valid frame claims it durable (frontier)| damaged: it was durable
-//   last segment, before the synced end in a hard-state slot      | damaged: it was durable
+//   last segment, before the synced end in the hard state         | damaged: it was durable
 //   last segment, with an unreadable sector there or after it     | damaged: may have been durable
 //   last segment, no such frame                                   | torn tail: truncated here
 //   last segment, only zeros after it                             | clean end
@@ -38,8 +37,8 @@
 // not, every later recovery finds the same log and the same evidence of damage.
 //
 // Sources: the tail rule after leveldb's log_reader; the distinction between a torn tail and damage
-// after protocol-aware recovery (Alagappan et al., FAST'18), with the durable frontier as the
-// witness.
+// after protocol-aware recovery (Alagappan et al., FAST'18), with the synced end and the
+// frontiers as witnesses.
 #pragma once
 
 #include "broker_core/base/entry_heads.h"
@@ -134,7 +133,7 @@ bool joins(const SegmentScan& segment, const SegmentHeader& successor);
 
 /// Recovers the log of one partition from its segments (in any order, without temporary files).
 /// largest_id: the largest segment id found on the disk, temporary files included. slot: for the
-/// synced end and the newest segment that the hard state records. small_bytes: a last
+/// synced end. small_bytes: a last
 /// segment of at most this size is replaced. pages: for the heads, as for PagedList. Errors:
 /// damaged (see the table; nothing is changed), foreign (another cluster, node or disk).
 Result<RecoveredLog> recover_log(const std::vector<SegmentScan>& segments,

@@ -85,13 +85,4 @@ Chain readable_chain(const std::vector<SegmentScan>& segments, const DiskIdentit
     return chain;
 }
 
-bool lacks_newest(const Chain& chain, const NewestSegment& newest) {
-    if (chain.empty()) {
-        return newest.id != SegmentId{};
-    }
-    const SegmentScan& last = *chain.back();
-    bool const is_cut = !last.indexed && last.size_bytes < newest.size_bytes;
-    return last.id < newest.id || (last.id == newest.id && is_cut);
-}
-
 }  // namespace broker::wal

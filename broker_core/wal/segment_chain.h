@@ -23,8 +23,4 @@ Result<Chain> chain_of(const std::vector<SegmentScan>& segments, const DiskIdent
 Chain readable_chain(const std::vector<SegmentScan>& segments, const DiskIdentity& identity,
                      PartitionId partition, const Base& base);
 
-/// Whether that segment is missing or has lost its end. An index stands for the last segment only
-/// if the file has its last frame.
-bool lacks_newest(const Chain& chain, const NewestSegment& newest);
-
 }  // namespace broker::wal

@@ -12,7 +12,6 @@ void Segments::activate(SegmentFile next) {
     CHECK(next.file.renamed());
     CHECK(linked_.empty() || linked_.back().id < next.id);
     linked_.push_back(LinkedSegment{next.id, next.first_index});
-    hard_state_number_ = hard_state_.store(NewestSegment{next.id, next.file.size_bytes()});
     active_ = std::move(next);
 }
 

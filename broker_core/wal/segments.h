@@ -12,8 +12,6 @@ namespace broker::wal {
 
 class Segments {
 public:
-    explicit Segments(HardStateFile& hard_state) : hard_state_{hard_state} {}
-
     /// The segments that recovery found. None of them receives writes again.
     void restore(std::vector<LinkedSegment> recovered) { linked_ = std::move(recovered); }
     /// Makes `next` the active segment and closes the previous one. Requires that its name is
@@ -28,17 +26,10 @@ public:
     [[nodiscard]] bool contains(SegmentId id) const;
     /// Requires activate().
     [[nodiscard]] const SegmentFile& active() const { return *active_; }
-    /// Whether the hard state durably names the active segment, or does not track segments. No
-    /// frame is written before, so that recovery notices if the file is lost.
-    [[nodiscard]] bool is_active_recorded() const {
-        return hard_state_number_ <= hard_state_.durable_number();
-    }
 
 private:
-    HardStateFile& hard_state_;
     std::vector<LinkedSegment> linked_;
     std::optional<SegmentFile> active_;
-    std::uint64_t hard_state_number_ = 0;  // of the slot that names the active segment
 };
 
 }  // namespace broker::wal

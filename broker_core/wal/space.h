@@ -1,7 +1,6 @@
 // Space: tells whether the log is short of disk space, and how it recovers from that.
 //
-//   half of the segment is used     -> the spare file for the next segment is allocated, unless a
-//                                      removed segment was recycled for it
+//   half of the segment is used     -> the spare file for the next segment is allocated
 //   the disk rejects a new file     -> short of space: the broker rejects new records, and accepts
 //                                      from its leader only entries that fit. The rest of the
 //                                      segment is kept for essential frames: truncations,

@@ -3,13 +3,13 @@
 //
 // Happy path: append() encodes the frame into the open group. The group closes when it is full or
 // its window has passed, and is written with one write. After the write completed, a sync is
-// submitted. Its completion raises Progress::flushed() and opens every promise whose frames were
-// written before that sync was submitted. Promises on term and vote wait for the hard-state file in
-// the same way.
+// submitted. Then the hard state records the end of the frames that were written before that sync.
+// Once that is durable too, Progress::flushed() rises and their promises open. Promises on term and
+// vote wait only for the hard state.
 //
 // Wal routes calls and completions to its parts. A part knows only parts that are listed above it.
 //
-//   HardStateFile  term and vote
+//   HardStateFile  term, vote, and the synced end of the log
 //   Progress       how far the log is appended, written and synced; the proofs for Raft
 //   Promises       the replies that wait for those two
 //   Garbage        the files to be removed, and when
@@ -34,7 +34,6 @@
 #include "broker_core/wal/file_replacement.h"
 #include "broker_core/wal/promises.h"
 #include "broker_core/wal/reads.h"
-#include "broker_core/wal/released_queries.h"
 #include "broker_core/wal/space.h"
 #include "broker_core/wal/writer.h"
 
@@ -52,7 +51,7 @@ struct Booted {
     EntryHeads heads;  // of the oldest entries after the base; more can be added
 };
 
-class Wal : public ReleasedWalQueries<Wal> {
+class Wal {
 public:
     /// The references must outlive the log.
     Wal(const WalTuning& tuning, const DiskIdentity& identity, PartitionId partition, Disk& disk,
@@ -125,8 +124,6 @@ public:
     [[nodiscard]] bool only_waits_for_space() const;
 
 private:
-    friend ReleasedWalQueries<Wal>;
-
     void submit_pending();
     void maybe_switch_segment();
     bool on_file_done(const DiskDone& done);
@@ -142,12 +139,12 @@ private:
     Promises promises_{progress_, hard_state_, outbox_};
     Garbage garbage_{env_};
     NextSegments next_{env_, garbage_};
-    Segments segments_{hard_state_};
+    Segments segments_;
     Indexer indexer_{env_, segments_, garbage_};
     GroupCommit commit_{env_, segments_, next_, hard_state_, progress_};
     Writer writer_{env_, progress_, commit_, next_, indexer_};
     Reads reads_{env_, writer_.positions(), segments_, outbox_};
-    Bases bases_{env_, hard_state_, progress_, segments_, next_, indexer_, garbage_};
+    Bases bases_{env_, hard_state_, progress_, segments_, indexer_, garbage_};
     Space space_{env_, writer_, commit_, next_, garbage_};
     Boot boot_{env_, hard_state_, segments_, next_, garbage_};
     FileReplacement clean_mark_{clean_mark_name(env_.partition), env_.disk, env_.ops};

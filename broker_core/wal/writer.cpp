@@ -49,10 +49,6 @@ void Writer::copy_tail(const RecoveredLog& log, Term floor) {
         frame.frontier = header.base;
         frame.previous = chain_;
         chain_ = encode_frame(content, frame, copied.payload, header.segment, at);
-        if (env_.tuning.pad_groups && &copied == &log.copied.back()) {
-            chain_ = mark_group_end(content, at, header.segment, at, frame_padded);
-            content.resize(sector_end(content.size()));
-        }
         indexer_.add_frame(at, frame, copied.payload);
         // If several frames have the same index, the last one is valid; truncated entries have no
         // position.
@@ -138,8 +134,7 @@ bool Writer::group_due(Time now) const {
     // the same producers send again: the group is complete when it is as large as the one before.
     // If one of them has stopped, one group waits for its window, and the next one does not.
     bool const all_submitted = commit_.groups().empty() || commit_.groups().back().submitted;
-    return env_.tuning.group_early && disk_idle && all_submitted &&
-           group_.frames >= previous_group_frames_;
+    return disk_idle && all_submitted && group_.frames >= previous_group_frames_;
 }
 
 void Writer::maybe_close_group(Time now) {
@@ -155,14 +150,8 @@ void Writer::close_group() {
 }
 
 Group Writer::finish_group() {
-    bool const pads = env_.tuning.pad_groups;
-    unsigned const flags = pads ? frame_group_end | frame_padded : frame_group_end;
     chain_ = mark_group_end(group_.bytes, last_frame_at_, group_.segment,
-                            group_.offset + last_frame_at_, static_cast<std::uint16_t>(flags));
-    if (pads) {
-        offset_ = sector_end(offset_);
-        pad_to(group_.bytes, offset_ - group_.offset);
-    }
+                            group_.offset + last_frame_at_);
     group_.end = end();
     previous_group_frames_ = group_.frames;
     return std::exchange(group_, Group{});

@@ -1,7 +1,8 @@
 // Writer: encodes entries and truncations as frames, assigns their positions, and collects them in
 // groups for GroupCommit.
 //
-// A group closes when it is full or its window has passed. A frame that does not fit closes the
+// A group closes when it is full, when the idle disk expects no further batch, or when its window
+// has passed. A frame that does not fit closes the
 // group and starts the next segment, whose header records where this one ends.
 #pragma once
 

@@ -264,22 +264,25 @@ RULE(r27, "R27", safety, "operations_safe", "",
 // A broker takes no entry from peers of another cluster, or for a topic that they number
 // differently, and it logs the disagreement. It stops if a majority is of another cluster.
 // sim/drills/added_topic.cpp: a broker on a new disk is the founding member only of topics that
-// no former disk of it has held, and an appended topic gets a leader.
+// no former disk of it has held, and an appended topic gets a leader. A peer that has met another
+// directory of a voter does not count its vote, and says so.
 RULE(r28, "R28", safety, "operations_safe", "",
      "A broker takes no entry from another cluster, or for a topic that a peer numbers "
-     "differently. On a new disk it is the founding member only of topics that it never held.")
+     "differently. On a new disk it is the founding member only of topics that it never held. "
+     "Peers that know its former directory do not count its vote.")
 
 // RepairKeepsEntries: sim/drills/repairs.cpp, sim/drills/migration.cpp
 // After --accept-loss or --force-leader the broker leads, with every entry before the damage,
 // and with all entries if the damaged file was restored. It logs a loss. Neither flag acts on a
 // partition for which the manual forbids it. A migration keeps what the directory has recorded.
 // All this holds with a power loss at any disk operation.
-// A replica without a leader obeys an order to continue alone. sim/drills/older_copy.cpp: a
-// broker whose leader lacks records that it knows to be committed logs that, and keeps them in
-// a file. sim/drills/full_disk.cpp: a broker that has kept its reserve starts on a full disk.
+// A replica without a leader obeys an order to continue alone. sim/drills/older_copy.cpp: replicas
+// end equal, and a broker that gives up records logs that, and keeps them in a file.
+// sim/drills/full_disk.cpp: a broker that has kept its reserve starts on a full disk.
 RULE(r29, "R29", safety, "operations_safe", "",
      "A repair keeps every entry before the damage, or all if the file was restored, and logs a "
-     "loss. A repair flag acts only where the manual says. A migration loses nothing.")
+     "loss. A repair flag acts only where the manual says. A migration loses nothing. "
+     "Replicas with two histories end equal, and keep a copy of the records that they drop.")
 
 // Administrators, whose client speaks the Kafka protocol: sim/clients/admin_client.h.
 
@@ -287,7 +290,7 @@ RULE(r29, "R29", safety, "operations_safe", "",
 // A broker ranks a reassignment that it accepts above every one that it knows. A leader pursues
 // the newest one that it knows, and begins no other move.
 RULE(r30, "R30", safety, "requests_sound", "",
-     "The newest accepted reassignment of a partition wins.",
+     "The newest accepted reassignment of a partition wins, also after a restart.",
      NewestMove)
 
 // RequestsAnswered
@@ -338,7 +341,7 @@ RULE(b5, "B5", safety, "offsets_consistent", "",
 // HighWatermark
 // A watermark shown is at most what is committed. A request made after some watermark had been
 // shown, or some record acknowledged (acks=all), is shown no smaller one by the leader of that
-// epoch or a later one. No record at or above it is served. With raft.read_index no ListOffsets
+// epoch or a later one. No record at or above it is served. No ListOffsets
 // answer falls behind either, whichever node gives it (Raft thesis 6.4).
 // The last stable offset equals the high watermark.
 RULE(b6, "B6", safety, "high_watermark_sound", "Raft thesis 6.4",

@@ -3,10 +3,12 @@
 
 #include "files/escape.h"
 #include "files/installation.h"
+#include "files/json_text.h"
 #include "files/output.h"
 #include "files/text_input.h"
 #include "files/write_file.h"
 #include "scenarios/src/doc/schema.h"
+#include "scenarios/src/format/knobs.h"
 #include "scenarios/src/format/layout.h"
 #include "scenarios/src/format/library.h"
 #include "scenarios/src/format/run_config.h"
@@ -107,6 +109,40 @@ bool is_guess(const Diagnostic& diagnostic, std::string_view token) {
            edit_distance(token, diagnostic.replacement) > 1;
 }
 
+/// Removes the member of an object whose key begins here, with one comma, and its line if that
+/// becomes empty. Requires valid JSON.
+void erase_member(std::string& text, std::size_t begin) {
+    constexpr std::string_view blanks = " \t\r\n";
+    std::string const plain = blank_comments(text);
+    std::size_t end = begin;
+    for (int depth = 0; depth > 0 || (plain[end] != ',' && plain[end] != '}'); ++end) {
+        if (plain[end] == '"') {
+            while (plain[++end] != '"') {
+                end += plain[end] == '\\' ? 1U : 0U;
+            }
+        }
+        depth += plain[end] == '{' || plain[end] == '[' ? 1 : 0;
+        depth -= plain[end] == '}' || plain[end] == ']' ? 1 : 0;
+    }
+    std::size_t const before = plain.find_last_not_of(blanks, begin - 1);
+    if (plain[end] == ',') {
+        // What follows on its line moves up to its place; else the blanks before it go.
+        std::size_t const next = text.find_first_not_of(" \t", end + 1);
+        bool const ends_line = text[next] == '\r' || text[next] == '\n';
+        std::size_t const from = ends_line ? text.find_last_not_of(blanks, begin - 1) + 1 : begin;
+        text.erase(from, next - from);
+        return;
+    }
+    std::size_t const last = plain.find_last_not_of(blanks, end - 1) + 1;
+    // The line end behind a comment must stay.
+    std::size_t const from =
+        text.find_last_not_of(blanks, begin - 1) == before ? before + 1 : begin;
+    text.erase(from, last - from);
+    if (plain[before] == ',') {
+        text.erase(before, 1);
+    }
+}
+
 /// Applies the replacements to the files. Returns a line for each; nothing if a file cannot be
 /// written.
 std::optional<std::vector<std::string>> make_edits(std::vector<Diagnostic> diagnostics) {
@@ -118,7 +154,8 @@ std::optional<std::vector<std::string>> make_edits(std::vector<Diagnostic> diagn
     for (auto one = diagnostics.rbegin(); one != diagnostics.rend(); ++one) {
         bool const again = after != nullptr && after->file == one->file &&
                            after->line == one->line && one->end_column > after->column;
-        if (one->replacement.empty() || again) {
+        bool const removes = one->code == deleted_knob_code;
+        if ((one->replacement.empty() && !removes) || again) {
             continue;
         }
         after = &*one;
@@ -129,6 +166,16 @@ std::optional<std::vector<std::string>> make_edits(std::vector<Diagnostic> diagn
         std::string& text = known->second.text;
         std::size_t const begin = byte_at(text, one->line, one->column);
         std::size_t const end = byte_at(text, one->line, one->end_column);
+        if (removes) {
+            // An axis of a matrix has no such key, and names the variants, so its author decides.
+            if (!one->pointer.ends_with("/" + text.substr(begin + 1, end - begin - 2))) {
+                continue;
+            }
+            made.push_back(fmt::format("{}:{}:{}: {} is removed\n", one->file, one->line,
+                                       one->column, text.substr(begin, end - begin)));
+            erase_member(text, begin);
+            continue;
+        }
         if (is_guess(*one, text.substr(begin, end - begin))) {
             continue;
         }

@@ -27,6 +27,12 @@ void Directory::remove(std::uint64_t sequence, std::string name) {
     perform(Op{sequence, Kind::remove, std::move(name), {}, std::nullopt});
 }
 
+void Directory::lose(const std::string& name) {
+    Op const op{0, Kind::remove, name, {}, std::nullopt};
+    apply(seen_, op);
+    apply(durable_, op);
+}
+
 void Directory::perform(Op op) {
     apply(seen_, op);
     if (op.inode) {

@@ -45,6 +45,8 @@ public:
     /// Requires that `from` exists. Replaces any file named `to`.
     void rename(std::uint64_t sequence, std::string from, std::string to);
     void remove(std::uint64_t sequence, std::string name);
+    /// Takes a durable name from the machine's view and from the media at once.
+    void lose(const std::string& name);
 
     /// Every operation up to `sequence` becomes durable. Returns the files that thereby lost their
     /// last name to a remove or a rename.

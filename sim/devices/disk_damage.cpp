@@ -206,10 +206,12 @@ bool DiskDamage::is_damaged(std::uint32_t inode) const {
                        [=](const Overlay& one) { return one.inode == inode && !one.once; });
 }
 
-bool DiskDamage::is_damaged(std::uint32_t inode, std::uint64_t begin, std::uint64_t end) const {
+bool DiskDamage::is_damaged(std::uint32_t inode, std::uint64_t begin, std::uint64_t end,
+                            WrongReads which) const {
     return std::any_of(overlays_.begin(), overlays_.end(), [=](const Overlay& one) {
         bool const touched = one.offset < end && begin < one.offset + one.length;
-        return one.inode == inode && !one.once && !one.covered && touched;
+        return one.inode == inode && (!one.once || which == WrongReads::all) && !one.covered &&
+               touched;
     });
 }
 

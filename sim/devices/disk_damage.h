@@ -18,6 +18,9 @@ namespace brokersim {
 using broker::Bytes;
 using broker::ByteSpan;
 
+/// lasting: every read gets these bytes wrong; all: also those that only one read does.
+enum class WrongReads : std::uint8_t { lasting, all };
+
 class DiskDamage {
 public:
     /// From now on `offset` of the file reads as `shown`.
@@ -63,9 +66,9 @@ public:
     void show_all(std::uint32_t inode, Bytes& content) const;
     /// Whether the file has persistent damage.
     [[nodiscard]] bool is_damaged(std::uint32_t inode) const;
-    /// Whether a read of the range [begin, end) hits persistent damage.
-    [[nodiscard]] bool is_damaged(std::uint32_t inode, std::uint64_t begin,
-                                  std::uint64_t end) const;
+    /// Whether a read of the range [begin, end) hits damage.
+    [[nodiscard]] bool is_damaged(std::uint32_t inode, std::uint64_t begin, std::uint64_t end,
+                                  WrongReads which = WrongReads::lasting) const;
     [[nodiscard]] bool any() const { return !overlays_.empty(); }
     /// The end offset of the last damage in the file; 0 if there is none.
     [[nodiscard]] std::uint64_t end_in(std::uint32_t inode) const;
@@ -138,6 +141,11 @@ public:
     [[nodiscard]] std::uint32_t liar() const { return lying_.back(); }
     /// Records that an honest sync wrote these bytes, so that earlier lies cannot revert them.
     void corrected(std::uint32_t inode, std::uint64_t offset, ByteSpan data);
+    /// Makes the lies come true for which `is_kept` holds.
+    template <class Predicate>
+    void make_true(Predicate is_kept) {
+        std::erase_if(told_, is_kept);
+    }
     /// The pending lies, oldest first. A power loss undoes them in reverse order.
     [[nodiscard]] const std::vector<Lie>& told() const { return told_; }
     /// Forgets all lies after a power loss, which has either kept or lost their data.
@@ -150,7 +158,7 @@ public:
     /// Records that a power loss could have reverted the write with this number, because a sync had
     /// falsely reported it as durable.
     void on_exposed_write(std::uint64_t synced_write);
-    /// The number of writes that syncs have reported as durable, in files whose syncs may lie.
+    /// The number of writes that syncs have reported as durable.
     [[nodiscard]] std::uint64_t synced_writes() const { return synced_writes_; }
     /// The number, from count_synced_write(), of the newest write that a power loss could have
     /// reverted after a lying sync; 0 if there is none.

@@ -79,7 +79,6 @@ struct DiskFile {
     std::uint64_t synced_write = 0;    // the DiskLies number of its last synced write
     std::uint32_t handles = 0;         // the number of open handles
     bool in_use = false;
-    bool spared = false;     // exempt from lying syncs, and from torn durable sectors
     bool essential = false;  // the file may use the disk's reserve when the disk is full
     bool refused = false;    // its create failed: every operation on the handle fails
     bool unopened = false;   // too many files were open: every operation on the handle fails

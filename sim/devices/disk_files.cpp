@@ -23,15 +23,24 @@ void DiskFiles::change_name(const DiskOperation& op) {
     }
 }
 
-void DiskFiles::unlink_lost() {
+void DiskFiles::unlink_lost(std::string_view prefix) {
     std::vector<std::string> lost;
     for (const auto& [name, inode] : names()) {
-        if (faults_.damage.is_lost(inode)) {
+        if (name.starts_with(prefix) && faults_.damage.is_lost(inode)) {
             lost.push_back(name);
         }
     }
     for (std::string& name : lost) {
-        directory_.remove(contents_.next_sequence(), std::move(name));
+        std::uint32_t const inode = names().at(name);
+        auto const durable = directory_.durable().find(name);
+        if (durable == directory_.durable().end() || durable->second != inode) {
+            directory_.remove(contents_.next_sequence(), std::move(name));
+            continue;
+        }
+        directory_.lose(name);
+        if (!directory_.refers_to(inode)) {
+            remove(inode);
+        }
     }
 }
 

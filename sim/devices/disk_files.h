@@ -43,8 +43,8 @@ public:
 
     /// Performs a create, rename or remove.
     void change_name(const DiskOperation& op);
-    /// Removes the names of the files that DiskDamage::lose() has hidden.
-    void unlink_lost();
+    /// Removes the names of the files that DiskDamage::lose() has hidden, if they begin so.
+    void unlink_lost(std::string_view prefix = "");
     /// Makes the directory operations up to this sequence number durable.
     void sync_names(std::uint64_t up_to) { remove_all(directory_.sync(up_to)); }
     /// Makes the directory operations on one file durable, and all that precede them.

@@ -18,8 +18,6 @@ public:
 
     /// A file was created; `inode` is never used twice on one node.
     virtual void file_created(std::uint32_t node, std::uint32_t inode, std::string_view name) = 0;
-    /// An existing file was opened for writing, so its content may change.
-    virtual void file_reopened(std::uint32_t node, std::uint32_t inode, std::string_view name) = 0;
     /// A write completed into the cache.
     virtual void written(std::uint32_t node, std::uint32_t inode, std::uint64_t offset,
                          broker::ByteSpan data) = 0;
@@ -46,7 +44,6 @@ public:
 class NullDiskWatcher final : public DiskWatcher {
 public:
     void file_created(std::uint32_t, std::uint32_t, std::string_view) override {}
-    void file_reopened(std::uint32_t, std::uint32_t, std::string_view) override {}
     void written(std::uint32_t, std::uint32_t, std::uint64_t, broker::ByteSpan) override {}
     void durable(std::uint32_t, std::uint32_t, std::uint64_t, broker::ByteSpan) override {}
     void reverted(std::uint32_t, std::uint32_t, broker::ByteSpan) override {}

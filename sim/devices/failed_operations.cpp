@@ -137,13 +137,11 @@ void OperationRunner::fail_pages(std::uint32_t inode, std::uint64_t covers, BadP
             std::uint64_t const length =
                 std::min<std::uint64_t>(disk_page - offset % disk_page, change.data.size() - at);
             bool const bad = single ? number == first_bad : number >= first_bad;
-            if (bad && bad_pages == BadPages::reported_good && !file.spared) {
+            if (bad && bad_pages == BadPages::reported_good) {
                 faults_.lies.tell(
                     DiskLies::Lie{element, inode, offset, file.durable.part(offset, length)});
             }
-            // A lying sync still writes the page here, because the term and vote must never be
-            // lost. For log files, a lie is recorded, by which a power loss can revert the page
-            // later.
+            // A lying sync writes the page here, and a power loss reverts it by the recorded lie.
             bool const kept = !bad || bad_pages == BadPages::reported_good;
             if (kept) {
                 file.durable.write(offset, ByteSpan{change.data}.subspan(at, length));

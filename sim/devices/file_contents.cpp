@@ -35,7 +35,7 @@ void FileContents::add_change(std::uint32_t inode, bool resizes, std::uint64_t o
     if (faults_.damage.any()) {
         faults_.damage.dirtied(inode, offset, data.size());
     }
-    written_bytes_ += data.size();
+    written_bytes_ += std::max(offset + data.size(), file.written_end) - file.written_end;
     watcher_.written(node_, inode, offset, data);
     add_change(inode, false, offset, std::move(data));
     file.note(file.unsynced.back());
@@ -103,9 +103,6 @@ std::vector<FileChange> FileContents::take_covered(std::uint32_t inode, std::uin
 
 void FileContents::on_synced_write(std::uint32_t inode, const FileChange& change) {
     DiskFile& file = files_[inode];
-    if (file.spared) {
-        return;
-    }
     DiskLies& lies = faults_.lies;
     file.synced_write = lies.count_synced_write();
     if (lies.lying()) {

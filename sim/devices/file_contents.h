@@ -73,7 +73,7 @@ public:
     [[nodiscard]] std::uint64_t last_sequence() const { return sequence_; }
     /// The space that all files use, in bytes.
     [[nodiscard]] std::uint64_t allocated_bytes() const { return allocated_bytes_; }
-    /// The total size of all writes so far.
+    /// By how much writes have extended the content of files.
     [[nodiscard]] std::uint64_t written_bytes() const { return written_bytes_; }
     /// Copies `content` into a recycled buffer, so that writes do not allocate in the steady state.
     Bytes buffer_with(ByteSpan content);

@@ -47,7 +47,7 @@ void PowerLoss::spoil_sector(DiskFile& file, const Struck& struck, std::uint64_t
         bool const rewritten = at >= offset && at < offset + length;
         durable = durable || (!rewritten && synced[at] != std::byte{0});
     }
-    if (durable && (struck.lies == LieFate::come_true || file.spared)) {
+    if (durable && struck.lies == LieFate::come_true) {
         return;
     }
     file.durable.write(begin, garbage(end - begin));

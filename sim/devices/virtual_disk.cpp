@@ -2,7 +2,6 @@
 #include "sim/devices/virtual_disk.h"
 
 #include "broker_core/base/check.h"
-#include "broker_core/wal/frame.h"
 #include "broker_core/wal/fresh_file.h"
 
 #include <utility>
@@ -21,12 +20,6 @@ std::uint32_t inode_of(FileHandle file) {
 
 FileHandle handle_of(std::uint32_t inode) {
     return FileHandle{inode + 1};
-}
-
-/// Whether the file is a log segment or a snapshot, as opposed to, for example, the hard state.
-bool is_of_log(std::string_view name) {
-    std::optional<broker::wal::ParsedName> const parsed = broker::wal::parse_name(name);
-    return parsed && (parsed->segment != broker::SegmentId{} || parsed->base != broker::LogIndex{});
 }
 
 /// The current limit of open files. Temporary files do not count against it: with the tiny segments
@@ -51,9 +44,7 @@ std::uint32_t open_files_max(const DiskSpec& spec, const DiskFiles& files) {
 
 VirtualDisk::VirtualDisk(std::uint64_t seed, std::uint32_t node, DiskTimer& timer,
                          DiskWatcher& watcher, const DiskSpec& spec)
-    : node_{node},
-      watcher_{watcher},
-      spec_{spec},
+    : spec_{spec},
       random_{seed, "disk.crash", node},
       operations_{timer},
       files_{node, spec_, watcher, faults_},
@@ -110,11 +101,7 @@ void VirtualDisk::drop_cached(std::string_view name) {
 }
 
 FileHandle VirtualDisk::create(OpId op, std::string_view name) {
-    DiskFile file;
-    // Files outside the log, such as the hard state, are exempt from silent data loss: a broker
-    // that forgot its vote could vote twice, which is never legal.
-    file.spared = !is_of_log(name);
-    std::uint32_t const inode = files_.contents().add(name, std::move(file));
+    std::uint32_t const inode = files_.contents().add(name, DiskFile{});
     files_.contents().open(inode, open_files_max(spec_, files_));
     DiskOperation& entry = operations_.submit(op, Kind::create);
     entry.from = name;
@@ -125,7 +112,6 @@ FileHandle VirtualDisk::create(OpId op, std::string_view name) {
 FileHandle VirtualDisk::reopen(std::string_view name) {
     std::optional<std::uint32_t> const inode = files_.inode_named(name);
     CHECK(inode.has_value());
-    watcher_.file_reopened(node_, *inode, name);
     files_.contents().at(*inode).essential = false;
     files_.contents().open(*inode, open_files_max(spec_, files_));
     return handle_of(*inode);

@@ -81,8 +81,6 @@ public:
     [[nodiscard]] const DiskFaults& faults() const { return faults_; }
 
 private:
-    std::uint32_t node_;
-    DiskWatcher& watcher_;
     DiskSpec spec_;
     DiskFaults faults_;
     broker::Random random_;  // draws the effects of crashes and failed operations

@@ -1,8 +1,9 @@
 // The formats of earlier releases are written here from scratch, without the broker's readers.
 #include "sim/drills/directory_edits.h"
 
+#include "broker_core/base/crc32c.h"
 #include "broker_core/broker/tombstone.h"
-#include "broker_core/wal/frame.h"
+#include "broker_core/wal/hard_state.h"
 
 #include <fmt/format.h>
 
@@ -105,6 +106,47 @@ std::vector<std::string> write_second_release(DiskImage& directory,
         names.push_back(name);
     }
     return names;
+}
+
+void write_third_release(DiskImage& directory, broker::server::Manifest manifest) {
+    manifest.wishes.clear();
+    std::string text = encode_manifest(manifest);
+    text.resize(text.rfind("crc32c"));
+    text.replace(0, text.find('\n'), "brokerd-manifest 2");
+    text += fmt::format("crc32c {:08x}\n", broker::crc32c(broker::as_bytes(text)));
+    put_text(directory, std::string{broker::server::manifest_name}, text);
+}
+
+void write_old_hard_states(DiskImage& directory, bool names_segment) {
+    using namespace broker::wal;
+    for (const FileImage& file : DiskImage{directory}) {
+        std::optional<HardStateSlot> const slot =
+            file.name.ends_with(".state") ? decode_hard_state_slot(file.content()) : std::nullopt;
+        if (!slot) {
+            continue;
+        }
+        Bytes content;
+        for (std::uint64_t const sequence : {1U, 2U}) {
+            Bytes bytes;
+            broker::append_le(bytes, sequence, slot->state.term.value(), slot->state.vote.value(),
+                              slot->boots, slot->identity.cluster.value(),
+                              slot->identity.node.value(), slot->identity.disk.value(),
+                              slot->partition.value(), slot->state.floor.value());
+            broker::append_le(bytes, broker::crc32c(bytes));
+            const FileImage* const newest =
+                find_file(directory, segment_name(slot->partition, slot->synced.segment));
+            if (names_segment && newest != nullptr) {
+                bytes.resize(80);
+                broker::append_le(bytes, slot->synced.segment.value(), newest->size);
+                broker::append_le(bytes, broker::crc32c(bytes));
+            }
+            content.resize((sequence - 1) * hard_state_slot_stride);
+            broker::append(content, bytes);
+        }
+        FileImage old{file.name, {}, content.size()};
+        old.written.write(0, content);
+        put_file(directory, std::move(old));
+    }
 }
 
 }  // namespace brokersim

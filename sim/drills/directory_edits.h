@@ -33,5 +33,9 @@ void write_first_release(DiskImage& directory, const broker::server::Manifest& m
 /// Returns the names of the lists that have content.
 std::vector<std::string> write_second_release(DiskImage& directory,
                                               const broker::server::Manifest& manifest);
+/// The third one had version 2 of the manifest.
+void write_third_release(DiskImage& directory, broker::server::Manifest manifest);
+/// Replaces each hard state by format 1, which all three wrote. names_segment: as the third did.
+void write_old_hard_states(DiskImage& directory, bool names_segment);
 
 }  // namespace brokersim

@@ -60,7 +60,7 @@ void DrillCluster::deliver_from(BrokerId from) {
 Time DrillCluster::next_deadline() const {
     Time next = Time::never();
     for (const std::unique_ptr<DrillHost>& host : hosts_) {
-        next = host->is_up() ? std::min(next, host->server().next_deadline()) : next;
+        next = host->is_up() ? std::min(next, host->next_deadline()) : next;
     }
     return next;
 }

@@ -1,4 +1,4 @@
-// Disk operations complete in random order, and take no time of their own.
+// Disk operations complete in random order, and take no time unless a drill says so.
 #include "sim/drills/drill_host.h"
 
 #include <utility>
@@ -17,7 +17,8 @@ void DrillHost::end_process() {
     inbox.clear();
     outbox.clear();
     operations_left_.reset();
-    is_in_order_ = false;
+    operation_time = {};
+    disk_free_at_ = {};
 }
 
 void DrillHost::lose_power() {
@@ -69,7 +70,7 @@ broker::DiskDone DrillHost::wait() {
     if (operations_left_ && (*operations_left_)-- == 0) {
         throw PowerCut{};
     }
-    std::uint64_t const place = is_in_order_ ? 0 : random_.below(pending_.size());
+    std::uint64_t const place = random_.below(pending_.size());
     std::uint32_t const slot = pending_[place];
     pending_.erase(pending_.begin() + static_cast<std::ptrdiff_t>(place));
     return disk_.complete(slot);
@@ -79,15 +80,17 @@ bool DrillHost::work(broker::Instant now) {
     if (!is_up()) {
         return false;
     }
+    bool const is_disk_due = !pending_.empty() && now.monotonic >= disk_free_at_;
     if (server_->next_deadline() <= now.monotonic) {
         step(now, broker::DeadlineReached{});
-    } else if (!inbox.empty() && (pending_.empty() || random_.below(2) == 0)) {
+    } else if (!inbox.empty() && (!is_disk_due || random_.below(2) == 0)) {
         Datagram const datagram = std::move(inbox.front());
         inbox.pop_front();
         step(now, broker::DatagramReceived{datagram.peer, datagram.bytes, datagram.link});
-    } else if (pending_.empty()) {
+    } else if (!is_disk_due) {
         return false;
     } else {
+        disk_free_at_ = now.monotonic + operation_time;
         try {
             step(now, wait());
         } catch (const PowerCut&) {

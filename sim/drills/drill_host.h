@@ -33,13 +33,17 @@ public:
     /// Ends the process. Returns the files, with everything that it has written.
     DiskImage unload();
     [[nodiscard]] DiskFiles& files() { return disk_.files(); }
-    /// The present process gets its disk completions in the order of submission, as brokerd does.
-    void complete_in_order() { is_in_order_ = true; }
+    /// When work() has something to do at the latest. Requires is_up().
+    [[nodiscard]] broker::Time next_deadline() const {
+        return std::min(server_->next_deadline(),
+                        pending_.empty() ? broker::Time::never() : disk_free_at_);
+    }
     /// Every read of the file fails until the next load(), as if it had the wrong owner.
     void deny(std::string_view name);
 
     /// Returns false if the broker refuses, or the power fails first.
     bool start(broker::server::ServerConfig flags, broker::Instant now);
+    void lose_power();
     /// The power fails instead of the completion of the nth disk operation from now on.
     void cut_power_at(std::uint64_t operation) { operations_left_ = operation; }
     [[nodiscard]] bool has_lost_power() const { return has_lost_power_; }
@@ -65,15 +69,16 @@ public:
     }
     [[nodiscard]] const std::string& log() const { return log_; }
 
+    broker::Duration operation_time;  // of the disk, for the present process
     std::deque<Datagram> inbox;
     std::vector<Datagram> outbox;
-    bool is_cut_off = false;  // from all peers
+    std::vector<Bytes> responses;  // to clients
+    bool is_cut_off = false;       // from all peers
 
 private:
     struct PowerCut {};
 
     void end_process();
-    void lose_power();
 
     void schedule(Op, std::uint32_t slot) override { pending_.push_back(slot); }
 
@@ -85,8 +90,9 @@ private:
     void send(broker::BrokerId to, Bytes datagram) override {
         outbox.push_back({to, std::move(datagram)});
     }
-    // A drill reads no responses.
-    void respond(broker::ConnectionId, Bytes) override {}
+    void respond(broker::ConnectionId, Bytes frame) override {
+        responses.push_back(std::move(frame));
+    }
     void close(broker::ConnectionId) override {}
     void read(broker::ConnectionId, Reading) override {}
 
@@ -97,10 +103,10 @@ private:
     NullDiskWatcher watcher_;
     VirtualDisk disk_;
     std::vector<std::uint32_t> pending_;  // slots of the disk
+    broker::Time disk_free_at_;
     std::optional<std::uint64_t> operations_left_;
     bool has_lost_power_ = false;  // since the last start
     bool is_backed_up_ = false;    // drawn for each start
-    bool is_in_order_ = false;
     std::uint32_t starts_ = 0;
     std::string log_;
     std::unique_ptr<broker::server::Server> server_;

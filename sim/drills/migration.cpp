@@ -1,9 +1,12 @@
 // R29.migration: a broker takes over the directory of an earlier release whole, even if the power
 // fails on the way.
 #include "sim/drills/directory_edits.h"
+#include "sim/drills/log_end.h"
 #include "sim/drills/operator.h"
 
 #include <algorithm>
+#include <array>
+#include <map>
 
 namespace brokersim {
 namespace {
@@ -17,30 +20,41 @@ bool is_safe_for_earlier_release(const DiskImage& left, const DiskImage& old) {
     if (label == nullptr) {
         return false;
     }
-    Bytes const content = label->content();
-    ByteSpan const heading = broker::as_bytes("brokerd-disk-1\n");
-    bool const is_old = std::ranges::mismatch(heading, content).in1 == heading.end();
-    return !is_old || std::ranges::all_of(old, [&](const FileImage& file) {
-        return std::ranges::count(left, file) > 0;
-    });
+    return *label != *find_file(old, manifest_name) ||
+           std::ranges::all_of(
+               old, [&](const FileImage& file) { return std::ranges::count(left, file) > 0; });
 }
 
 }  // namespace
 
 void migrate_directory(Operator& op) {
-    constexpr std::uint64_t operations = 24;  // more than a migration has
+    // More than a migration has.
+    std::uint64_t const operations = 24 + 12 * op.topics().partitions().size();
     if (!op.start(op.directory(), op.flags()) || !op.recover()) {
         return;
     }
     Manifest const before = op.host().server().manifest();
+    std::map<broker::PartitionId, LogEnd> logs;
+    for (broker::PartitionId const partition : before.held) {
+        if (const broker::Replica* const replica = op.host().serving(partition)) {
+            broker::LogIndex const stable = replica->raft().stable();
+            logs[partition] = {stable, replica->raft().log().term_at(stable)};
+        }
+    }
     DiskImage old = op.stop();
-    std::erase_if(old, [](const FileImage& file) { return file.name.starts_with("label."); });
-    bool const is_first = op.random.below(4) == 0;
-    op.tell("the directory is of the {} release", is_first ? "first" : "second");
+    std::erase_if(old, [](const FileImage& file) {
+        return file.name.starts_with("label.") || file.name.starts_with("token-");
+    });
+    std::uint64_t const release = op.random.below(3);
+    bool const is_first = release == 0;
+    op.tell("the directory is of the {} release", std::array{"first", "second", "third"}[release]);
+    write_old_hard_states(old, release == 2);
     if (is_first) {
         write_first_release(old, before);
-    } else {
+    } else if (release == 1) {
         write_second_release(old, before);
+    } else {
+        write_third_release(old, before);
     }
     DiskImage files = old;
     while (op.coin()) {
@@ -64,6 +78,12 @@ void migrate_directory(Operator& op) {
                            after.tokens == before.tokens;
     op.expect(has_label && (is_first || has_lists), "R29.migration",
               "forgets a fact that its directory had recorded");
+    for (const auto& [partition, end] : logs) {
+        const broker::Replica* const replica = op.host().serving(partition);
+        op.expect(replica != nullptr ? end.is_in(*replica)
+                                     : op.host().server().node().replica(partition) == nullptr,
+                  "R29.migration", "lacks entries that its log had");
+    }
 }
 
 }  // namespace brokersim

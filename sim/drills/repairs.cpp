@@ -19,9 +19,7 @@ struct Found {
     LogEnd end;
     broker::Term term;
     bool is_sound = false;
-    /// The start has noticed damage. A replica that takes it for a torn tail may be unsound, too:
-    /// it is fenced if it has lost the entry of a forced election.
-    bool is_damaged = false;
+    bool is_damaged = false;  // the start has noticed damage
     bool has_peers = false;
     bool needs_votes = false;  // of a peer, to be elected
 };
@@ -83,7 +81,8 @@ public:
     [[nodiscard]] bool has_peers() const { return before_.has_peers; }
     [[nodiscard]] const DiskImage& files() const { return files_; }
 
-    /// Damages one more file. Returns false, and changes nothing, if a start does not notice that.
+    /// Damages one more file. Returns false, and changes nothing, if the log can do without the
+    /// damaged bytes.
     bool damage() {
         std::string const name = op_.pick(log_files(sound_, partition_));
         DiskImage files = files_;
@@ -93,6 +92,8 @@ public:
         std::string const how = damage_file(files, name, op_.random);
         std::optional<Found> const found = look_at(op_, files, partition_);
         if (found && !found->is_damaged) {
+            op_.expect(found->end == before_.end, "R29.silent",
+                       fmt::format("loses entries and reports no damage after {}", how));
             return false;
         }
         op_.tell("{}", how);
@@ -214,8 +215,27 @@ private:
                    "drops entries of " + label_ + ", and does not log that");
         op_.expect(leader.raft().term() > peers_term_, "R29.term",
                    "leads in a term that another replica has reached");
+        bool const is_whole = before_.end.is_in(leader);
+        broker::LogIndex const end =
+            std::get<broker::raft::Leader>(leader.raft().role()).replication().first_own();
         op_.cluster.run_for(op_.a_while() / 2);
         files_ = op_.stop();
+        for (const std::string& name : log_files(sound_, partition_)) {
+            broker::LogIndex const first = first_index_of(*find_file(sound_, name));
+            auto const is_its_copy = [first](const FileImage& file) {
+                return file.name.starts_with("lost-") && first_index_of(file) == first;
+            };
+            bool const is_dropped = !is_whole && first > end && first <= before_.end.index;
+            op_.expect(!is_dropped || std::ranges::count(damaged_, name) > 0 ||
+                           std::ranges::any_of(files_, is_its_copy),
+                       "R29.aside", "gives up the intact segment " + name + ", and keeps no copy");
+        }
+    }
+
+    /// 0 if the file is no segment.
+    static broker::LogIndex first_index_of(const FileImage& file) {
+        auto const header = broker::wal::decode_segment_header(file.content());
+        return header ? header->first_index : broker::LogIndex{};
     }
 
     Operator& op_;

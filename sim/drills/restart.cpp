@@ -1,5 +1,11 @@
+// What a restart must keep.
+//
 // L5.reread: after a graceful stop, a start takes large segments from their indexes. A start that
 // reads them instead recovers the same log, so no other rule notices a useless index.
+// R30.forgotten: a reassignment that a broker has answered is carried out, even if all brokers lose
+// power at that moment and stay without a leader for long.
+#include "broker_core/protocol/frame.h"
+#include "broker_core/protocol/reassignments.h"
 #include "sim/drills/directory_edits.h"
 #include "sim/drills/operator.h"
 
@@ -8,6 +14,7 @@
 namespace brokersim {
 namespace {
 
+using broker::BrokerId;
 using broker::PartitionId;
 
 /// The partitions whose logs the running target has recovered without damage.
@@ -34,9 +41,82 @@ bool has_sealed_segment(const DiskImage& files, PartitionId partition,
     });
 }
 
+/// The voters of the partition, if it has a leader that is not changing them; else none.
+std::vector<BrokerId> settled_voters(Operator& op, PartitionId partition) {
+    for (const DrillBroker& one : op.plan.brokers) {
+        const broker::Replica* const replica = op.cluster[one.flags.id].serving(partition);
+        if (replica != nullptr && replica->watermark_known() && !replica->records().ending() &&
+            !replica->raft().configuration().joint() &&
+            replica->raft().membership().changed_at() <= replica->raft().anchor()) {
+            return broker::raft::ids_of(replica->raft().configuration().voters);
+        }
+    }
+    return {};
+}
+
+void request_move(Operator& op, PartitionId partition, const std::vector<BrokerId>& to) {
+    broker::protocol::AlterReassignmentsRequest request;
+    broker::protocol::ReassignedTopic& topic = request.topics.add();
+    topic.name = op.topics().topic_of(partition).name;
+    broker::protocol::ReassignedPartition& asked = topic.partitions.add();
+    asked.index = op.topics().partition(partition).index;
+    asked.replicas.emplace();
+    for (BrokerId const id : to) {
+        asked.replicas->push_back(static_cast<std::int32_t>(id.value()));
+    }
+    Bytes frame;
+    broker::protocol::append_request(frame, {}, request);
+    op.cluster.request(op.plan.target, ByteSpan{frame}.subspan(sizeof(std::int32_t)));
+}
+
+void restart_during_move(Operator& op) {
+    if (op.plan.joined.empty() || op.start_peers() + 1 < op.plan.brokers.size() ||
+        !op.start(op.directory(), op.flags())) {
+        return;
+    }
+    op.cluster.run_for(op.a_while());
+    PartitionId const partition = op.pick(op.plan.joined);
+    std::vector<BrokerId> const from = settled_voters(op, partition);
+    std::vector<BrokerId> to = op.topics().partition(partition).hosts;
+    std::erase_if(to, [&](BrokerId) { return op.random.below(3) == 0; });
+    auto const view = [&] {
+        return op.host().server().node().placement_of(partition, op.cluster.now().monotonic);
+    };
+    if (from.empty() || to.empty() || to == from || !op.host().is_up() || view().voters != from ||
+        !view().moves_to.empty()) {
+        return;
+    }
+    op.host().responses.clear();
+    request_move(op, partition, to);
+    if (view().moves_to != to ||
+        !op.cluster.run_until([&] { return !op.host().responses.empty(); }, op.patience())) {
+        return;  // the broker has refused
+    }
+    op.tell("the broker accepts to move {}; all brokers lose power", op.topics().label(partition));
+    for (const DrillBroker& one : op.plan.brokers) {
+        op.cluster[one.flags.id].lose_power();
+    }
+    op.cluster.start(op.plan.target, op.flags());
+    if (op.coin()) {
+        op.tell("it runs alone for a long time");
+        op.cluster.run_for(op.a_while() * 2);
+    }
+    for (const DrillBroker& peer : op.plan.brokers) {
+        if (peer.flags.id != op.plan.target) {
+            op.cluster.start(peer.flags.id, peer.flags);
+        }
+    }
+    auto const has_moved = [&] { return settled_voters(op, partition) == to; };
+    op.expect(op.cluster.run_until(has_moved, op.patience()), "R30.forgotten",
+              "and its peers do not carry out the move");
+}
+
 }  // namespace
 
 void restart_after_stop(Operator& op) {
+    if (op.plan.brokers.size() > 1 && op.coin()) {
+        return restart_during_move(op);
+    }
     broker::server::ServerConfig flags = op.flags();
     flags.tuning.wal.index_bytes = 1;  // every segment is large
     if (!op.start(op.directory(), flags) || !op.recover()) {

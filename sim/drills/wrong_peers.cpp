@@ -1,4 +1,5 @@
 // R28: a broker that does not belong to the cluster, or numbers its partitions differently.
+#include "sim/drills/directory_edits.h"
 #include "sim/drills/log_end.h"
 #include "sim/drills/operator.h"
 
@@ -74,6 +75,56 @@ std::map<PartitionId, std::pair<broker::Term, LogEnd>> shared_replicas(
     return states;
 }
 
+/// The peers have met the target's directory. It then loses that, or only its manifest, and starts
+/// with --new-cluster, which was left in its flags.
+void found_again(Operator& op) {
+    ServerConfig flags = op.flags();
+    flags.new_disk = NewDisk::forms;
+    if (op.start_peers() == 0 || !op.start(op.directory(), flags) || !op.recover()) {
+        return;
+    }
+    op.cluster.run_for(op.a_while() / 7);
+    DiskImage files = op.host().unload();
+    std::vector<const DrillBroker*> peers;
+    for (const DrillBroker& peer : op.plan.brokers) {
+        if (op.cluster[peer.flags.id].is_up()) {
+            peers.push_back(&peer);
+        }
+    }
+    bool const keeps_logs = op.random.below(4) == 0 && !op.plan.joined.empty();
+    op.tell("it loses its {}, and starts with --new-cluster; one peer restarts, the others stop",
+            keeps_logs ? "manifest" : "directory");
+    const DrillBroker& peer = *op.pick(peers);
+    DiskImage const kept = op.cluster[peer.flags.id].unload();
+    for (const DrillBroker* const each : peers) {
+        op.cluster[each->flags.id].unload();
+    }
+    remove_file(files, broker::server::manifest_name);
+    DrillHost& witness = op.cluster[peer.flags.id];
+    witness.load(kept);
+    if (!op.cluster.start(peer.flags.id, peer.flags) ||
+        !op.start(keeps_logs ? files : DiskImage{}, flags)) {
+        return;
+    }
+    op.cluster.run_for(op.a_while());
+    op.tell_log();
+    constexpr std::string_view words = "another data directory";
+    if (keeps_logs) {
+        op.expect(!witness.has_logged(words), "R28.refused", "is taken for another directory");
+        return;
+    }
+    auto const is_witness = [&](const broker::Member& voter) { return voter.id == peer.flags.id; };
+    for (const broker::PartitionInfo& info : op.topics().partitions()) {
+        op.expect(!witness.leads(info.id) ||
+                      witness.serving(info.id)->raft().configuration().is_quorum(is_witness),
+                  "R28.voted",
+                  fmt::format("gives n{} the vote that lets it lead {}", peer.flags.id.value(),
+                              op.topics().label(info.id)));
+    }
+    op.expect(witness.has_logged(words) && op.host().has_logged(words), "R28.silent",
+              "or its peer does not log that the directory is another one");
+}
+
 }  // namespace
 
 void join_with_other_flags(Operator& op) {
@@ -106,6 +157,9 @@ void join_on_foreign_directory(Operator& op) {
     std::uint32_t const brokers = op.topics().brokers();
     if (brokers == 1) {
         return;
+    }
+    if (op.flags().new_disk_id == op.topics().formed_with(op.plan.target).disk && op.coin()) {
+        return found_again(op);
     }
     op.tell("it starts on the directory of another cluster of the same name");
     Disagreement const twin =

@@ -48,6 +48,7 @@ Found RecoveryRun::recover(ForkDisk& disk, const Image& image) {
     disk.begin(image);
     Found found;
     try {
+        awaited_.reset();
         log_.emplace(recording_.tuning, recorded_identity, broker::PartitionId{}, disk, ops_,
                      probes_);
         broker::Result<broker::wal::Booted> const booted = log_->boot();
@@ -100,9 +101,7 @@ void RecoveryRun::append_group() {
     marks_.appended = marks_.opened;
     log_->append(Time{}, index, item.term, false, item.payload);
     extras_.push_back(std::move(item));
-    log_->promise(
-        broker::wal::Requirement{.index = index, .level = broker::wal::Level::synced},
-        broker::Sealed<broker::wal::Reply>{broker::wal::Reply{.peer = broker::BrokerId{2}}});
+    awaited_ = index;
     log_->flush();
     log_->finish_step(Time{});
     take_outputs();
@@ -111,7 +110,8 @@ void RecoveryRun::append_group() {
 void RecoveryRun::take_outputs() {
     broker::wal::Output output;
     log_->outbox().take(output);
-    if (!output.opened.empty()) {
+    if (awaited_ && log_->progress().flushed() >= *awaited_) {
+        awaited_.reset();
         marks_.acked = fork_.trace().events().size();
     }
 }

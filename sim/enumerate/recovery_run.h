@@ -75,6 +75,7 @@ private:
     std::vector<Item> inherited_;
     bool follows_ = false;
     std::vector<Item> extras_;  // entries that this run may find in addition to the recorded ones
+    std::optional<broker::LogIndex> awaited_;  // the appended entry, until it is durable
     Marks marks_;
     Outcome outcome_;
 };

@@ -1,11 +1,10 @@
 // Disks that store or return wrong data: bit_rot, sector_error, misdirected_write, read_flip,
 // misdirected_read, lost_fsync, stale_image. damaged_places.h names the files of the other kinds.
 //
-// A broker reads its disk when it starts, so damage comes with a restart. Only places where
-// recovery can tell damage from a torn tail are damaged (DamageClass::detectable). Loss that it
-// cannot detect (DamageClass::silent) comes from lost_fsync and stale_image, within their own
-// budget. Every fault, scripted or not, asks the budget first.
-#include "broker_core/wal/hard_state.h"
+// A broker reads its disk when it starts, so damage comes with a restart. Damage to a part of a
+// disk leaves the rest as evidence, so a correct broker can notice it (DamageClass::detectable).
+// lost_fsync and stale_image can take a whole disk back in time, which no broker can notice
+// (DamageClass::silent). Every fault, scripted or not, asks the budget first.
 #include "sim/faults/damaged_places.h"
 #include "sim/oracle/disk_truth.h"
 
@@ -35,131 +34,95 @@ Bytes with_flipped_bits(FaultScene& scene, ByteSpan content) {
     return shown;
 }
 
-std::vector<Spot> spots_for(FaultScene& scene, std::uint32_t host) {
-    if (scene.element.damage_at != DamageAt::any) {
-        return spots_of(scene, host, scene.element.damage_at);
-    }
-    constexpr std::array all = {DamageAt::payload,    DamageAt::header,   DamageAt::segment,
-                                DamageAt::hard_state, DamageAt::snapshot, DamageAt::length,
-                                DamageAt::padding};
-    std::uint64_t const first = scene.random.below(all.size());
-    for (std::size_t i = 0; i < all.size(); ++i) {
-        DamageAt const where = all[(first + i) % all.size()];
-        std::vector<Spot> spots = spots_of(scene, host, where);
-        if (!spots.empty()) {
-            scene.element.damage_at = where;  // for reports
-            return spots;
-        }
-    }
-    return {};
-}
-
-/// The number of slots in a hard-state file: 2, or 4 if they are mirrored.
-std::uint64_t slots_in(const FaultScene& scene, std::uint32_t host, std::uint32_t inode) {
-    std::uint64_t const size = scene.disks.disk(host).files().durable_bytes(inode).size();
-    return size > broker::wal::hard_state_mirror_offset ? 4 : 2;
-}
+/// The places that every start reads, unless an index stands for them.
+constexpr std::array read_places = {DamageAt::payload,    DamageAt::header,   DamageAt::segment,
+                                    DamageAt::hard_state, DamageAt::snapshot, DamageAt::length,
+                                    DamageAt::padding};
 
 class BitRot final : public DamageWithRestart {
     bool strike(FaultScene& scene, std::uint32_t host) override {
-        std::vector<Spot> const spots = spots_for(scene, host);
-        if (spots.empty()) {
+        std::optional<Spot> const spot =
+            draw_spot(scene, host, scene.element.damage_at, read_places);
+        if (!spot || spot->length == 0 || !allowed(scene, host, DamageClass::detectable)) {
             return false;
         }
-        Spot spot = spots[scene.random.below(spots.size())];
-        DiskDamage& damage = scene.disks.disk(host).faults().damage;
-        if (scene.element.damage_at == DamageAt::hard_state &&
-            slots_in(scene, host, spot.inode) > 2) {
-            return strike_mirrored(scene, host, spot);
-        }
-        Bytes shown = with_flipped_bits(scene, bytes_at(scene, host, spot));
-        if (shown.empty() || !allowed(scene, host, DamageClass::detectable)) {
-            return false;
-        }
-        damage.show(scene.index, spot.inode, spot.offset, std::move(shown));
+        auto const flip = [&](const Spot& at) {
+            scene.disks.disk(host).faults().damage.show(
+                scene.index, at.inode, at.offset,
+                with_flipped_bits(scene, bytes_at(scene, host, at)));
+        };
+        flip(*spot);
         if (scene.element.damage_at == DamageAt::hard_state) {
-            // Damage both slots of the hard-state file. One bad slot looks like a torn update, and
-            // the broker would simply use the intact slot.
-            spot.offset += broker::wal::hard_state_slot_stride;
-            Bytes other = with_flipped_bits(scene, bytes_at(scene, host, spot));
-            if (!other.empty()) {
-                damage.show(scene.index, spot.inode, spot.offset, std::move(other));
-            }
-        }
-        return true;
-    }
-
-    /// Damages one of the four slot copies in a mirrored hard-state file, or all four. Damage to
-    /// both copies of just one slot would look like a torn update.
-    static bool strike_mirrored(FaultScene& scene, std::uint32_t host, Spot spot) {
-        DiskDamage& damage = scene.disks.disk(host).faults().damage;
-        if (!allowed(scene, host, DamageClass::detectable)) {
-            return false;
-        }
-        std::uint64_t const slots = slots_in(scene, host, spot.inode);
-        std::uint64_t const drawn = scene.random.below(slots + 1);
-        bool const all = drawn == slots || damage.is_damaged(spot.inode);
-        for (std::uint64_t slot = 0; slot < slots; ++slot) {
-            spot.offset = slot * broker::wal::hard_state_slot_stride;
-            if (all || slot == drawn) {
-                damage.show(scene.index, spot.inode, spot.offset,
-                            with_flipped_bits(scene, bytes_at(scene, host, spot)));
+            for (const Spot& copy : spots_of(scene, host, DamageAt::hard_state)) {
+                if (copy.inode == spot->inode && copy.offset != spot->offset &&
+                    scene.random.below(2) == 0) {
+                    flip(copy);
+                }
             }
         }
         return true;
     }
 };
 
-/// Moves a spot in a hard-state file to a random slot, because any slot may hold the newest vote.
-/// Returns other spots unchanged.
-Spot in_either_slot(FaultScene& scene, std::uint32_t host, Spot spot) {
-    std::vector<Spot> const states = spots_of(scene, host, DamageAt::hard_state);
-    if (std::ranges::count(states, spot.inode, &Spot::inode) > 0) {
-        spot.offset += scene.random.below(slots_in(scene, host, spot.inode)) *
-                       broker::wal::hard_state_slot_stride;
-    }
-    return spot;
-}
-
 class SectorError final : public DamageWithRestart {
     bool strike(FaultScene& scene, std::uint32_t host) override {
-        std::vector<Spot> const spots = spots_for(scene, host);
-        if (spots.empty() || !allowed(scene, host, DamageClass::detectable)) {
+        std::optional<Spot> const spot =
+            draw_spot(scene, host, scene.element.damage_at, read_places);
+        if (!spot || !allowed(scene, host, DamageClass::detectable)) {
             return false;
         }
         constexpr std::uint64_t unit = 512;
         std::uint64_t const sector = scene.disks.disk(host).files().spec().sector;
-        Spot const spot = in_either_slot(scene, host, spots[scene.random.below(spots.size())]);
-        std::uint64_t const run = (1 + scene.random.below(8)) * unit;
-        std::uint64_t const begin = spot.offset / sector * sector;
-        scene.disks.disk(host).faults().damage.hide(scene.index, spot.inode, begin,
+        std::uint64_t const run = scene.element.damage_at == DamageAt::anywhere
+                                      ? spot->length
+                                      : (1 + scene.random.below(8)) * unit;
+        scene.disks.disk(host).faults().damage.hide(scene.index, spot->inode,
+                                                    spot->offset / sector * sector,
                                                     (run + sector - 1) / sector * sector);
         return true;
     }
 };
 
-/// A misdirected write: the header of one log frame lands on the header of another, and zeros stay
-/// in its intended place. Recovery can detect the loss of either frame.
+/// The bytes of `from`, cut or filled with zeros so that they fit `to`; empty if `to` has them.
+Bytes moved_bytes(const FaultScene& scene, std::uint32_t host, const Spot& from, const Spot& to) {
+    Bytes const right = bytes_at(scene, host, to);
+    Bytes moved = bytes_at(scene, host, from);
+    moved.resize(right.size());
+    return moved == right ? Bytes{} : moved;
+}
+
+/// Draws places until one has other bytes than `to`, and returns it with these bytes.
+std::optional<std::pair<Spot, Bytes>> draw_source(FaultScene& scene, std::uint32_t host,
+                                                  const Spot& to,
+                                                  std::initializer_list<DamageAt> usual) {
+    constexpr int tries = 32;
+    for (int i = 0; i < tries; ++i) {
+        std::optional<Spot> const from = draw_spot(scene, host, usual);
+        if (Bytes moved = from ? moved_bytes(scene, host, *from, to) : Bytes{}; !moved.empty()) {
+            return std::pair{*from, std::move(moved)};
+        }
+    }
+    return std::nullopt;
+}
+
+/// A write lands in another place, and zeros stay in its own. Most often both are headers of
+/// frames, since the stray one then looks valid.
 class MisdirectedWrite final : public DamageWithRestart {
     bool strike(FaultScene& scene, std::uint32_t host) override {
-        std::vector<Spot> const spots = spots_of(scene, host, DamageAt::header);
-        if (spots.size() < 2 || !allowed(scene, host, DamageClass::detectable)) {
+        std::optional<Spot> const met = draw_spot(scene, host, {DamageAt::header});
+        auto source = met ? draw_source(scene, host, *met, {DamageAt::header}) : std::nullopt;
+        if (!source || !allowed(scene, host, DamageClass::detectable)) {
             return false;
         }
-        std::uint64_t const meant = scene.random.below(spots.size());
-        std::uint64_t const other = scene.random.below(spots.size() - 1);
-        std::uint64_t const met = other + (other >= meant ? 1 : 0);
+        auto& [meant, content] = *source;
         DiskDamage& damage = scene.disks.disk(host).faults().damage;
-        ByteSpan const content = bytes_at(scene, host, spots[meant]);
-        damage.show(scene.index, spots[met].inode, spots[met].offset,
-                    Bytes{content.begin(), content.end()});
-        damage.show(scene.index, spots[meant].inode, spots[meant].offset, Bytes(content.size()));
+        damage.show(scene.index, meant.inode, meant.offset, Bytes(meant.length));
+        damage.show(scene.index, met->inode, met->offset, std::move(content));
         return true;
     }
 };
 
-/// One read from the media returns wrong data. Any place may be chosen, because another read from
-/// the media shows the right data.
+/// One read from the media returns wrong data.
 class WrongReading final : public DamageWithRestart {
 public:
     explicit WrongReading(FaultKind kind) : kind_{kind} {}
@@ -167,34 +130,25 @@ public:
 private:
     [[nodiscard]] bool damages_media() const override { return false; }
     bool strike(FaultScene& scene, std::uint32_t host) override {
-        std::vector<Spot> spots;
-        for (DamageAt const where : {DamageAt::payload, DamageAt::header, DamageAt::segment,
-                                     DamageAt::hard_state, DamageAt::snapshot}) {
-            std::vector<Spot> const some = spots_of(scene, host, where);
-            spots.insert(spots.end(), some.begin(), some.end());
-        }
-        if (spots.size() < 2) {
+        std::initializer_list<DamageAt> const usual = {DamageAt::payload, DamageAt::header,
+                                                       DamageAt::segment, DamageAt::hard_state,
+                                                       DamageAt::snapshot};
+        std::optional<Spot> const spot = scene.element.while_up
+                                             ? draw_spot(scene, host, {DamageAt::payload})
+                                             : draw_spot(scene, host, usual);
+        if (!spot) {
             return false;
         }
-        std::uint64_t const at = scene.random.below(spots.size());
-        Spot const spot = in_either_slot(scene, host, spots[at]);
-        ByteSpan const right = bytes_at(scene, host, spot);
         Bytes wrong;
         if (kind_ == FaultKind::read_flip) {
-            wrong = with_flipped_bits(scene, right);
-        } else {
-            std::uint64_t const other = scene.random.below(spots.size() - 1);
-            ByteSpan const from = bytes_at(scene, host, spots[other + (other >= at ? 1 : 0)]);
-            wrong.assign(from.begin(), from.end());
-            wrong.resize(right.size());
-            if (std::equal(right.begin(), right.end(), wrong.begin())) {
-                return false;
-            }
+            wrong = with_flipped_bits(scene, bytes_at(scene, host, *spot));
+        } else if (auto source = draw_source(scene, host, *spot, usual)) {
+            wrong = std::move(source->second);
         }
         if (wrong.empty()) {
             return false;
         }
-        scene.disks.disk(host).faults().damage.mislead(scene.index, spot.inode, spot.offset,
+        scene.disks.disk(host).faults().damage.mislead(scene.index, spot->inode, spot->offset,
                                                        std::move(wrong));
         return true;
     }

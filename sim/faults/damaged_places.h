@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <memory>
 #include <optional>
+#include <span>
 #include <vector>
 
 namespace brokersim {
@@ -24,10 +25,21 @@ inline ByteSpan part_of(ByteSpan file, const Spot& spot) {
     return file.subspan(begin, std::min<std::uint64_t>(spot.length, file.size() - begin));
 }
 /// The durable bytes of the spot.
-ByteSpan bytes_at(const FaultScene& scene, std::uint32_t host, const Spot& spot);
+Bytes bytes_at(const FaultScene& scene, std::uint32_t host, const Spot& spot);
 
 /// All spots of one kind on the host's disk, over all partitions.
 std::vector<Spot> spots_of(const FaultScene& scene, std::uint32_t host, DamageAt where);
+/// Draws a spot of one kind; nothing if the disk has none. `any` first draws the kind among
+/// `usual`, and stores it in `where`. A fault that may miss also draws `anywhere`, index and mark,
+/// which a start need not read.
+std::optional<Spot> draw_spot(FaultScene& scene, std::uint32_t host, DamageAt& where,
+                              std::span<const DamageAt> usual);
+/// The same for a fault that has no argument for the kind.
+inline std::optional<Spot> draw_spot(FaultScene& scene, std::uint32_t host,
+                                     std::initializer_list<DamageAt> usual) {
+    DamageAt where = DamageAt::any;
+    return draw_spot(scene, host, where, usual);
+}
 
 /// Base of the faults that must stay within the damage budget. A refused fault retries for a while,
 /// because the number of replicas that hold an entry changes with every append. A random fault also

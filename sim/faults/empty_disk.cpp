@@ -1,11 +1,14 @@
 // wipe and replace: a broker restarts with an empty disk.
 #include "sim/faults/damaged_places.h"
+#include "sim/oracle/disk_truth.h"
 
 #include <algorithm>
 
 namespace brokersim {
 namespace {
 
+/// A disk that keeps its identity starts with --new-cluster. The peers that have met the former
+/// one ignore it, so after a while the operator does what their logs say, and replaces it.
 class Wipe final : public BudgetedDamage {
 public:
     bool begin(FaultScene& scene) override {
@@ -20,9 +23,59 @@ public:
             }
         }
         scene.effective = keep_damaged_hosts(scene, wiped);
+        if (keeps && scene.effective) {
+            for (std::uint32_t const host : wiped) {
+                impostors_.push_back(scene.cluster.member(host));
+            }
+            wait(scene);
+        }
         return scene.effective;
     }
-    [[nodiscard]] bool lasting() const override { return false; }
+    void on_stage(FaultScene& scene) override {
+        replace_impostors(scene);
+        if (impostors_.empty()) {
+            scene.end_in(Duration{});
+        } else {
+            wait(scene);
+        }
+    }
+    bool end(FaultScene& scene) override {
+        replace_impostors(scene);
+        return true;
+    }
+    [[nodiscard]] bool lasting() const override { return !impostors_.empty(); }
+
+private:
+    static void wait(const FaultScene& scene) {
+        scene.stage_in(Duration{scene.random.between(100'000'000, 2'000'000'000)});
+    }
+
+    void replace_impostors(const FaultScene& scene) {
+        std::erase_if(impostors_, [&](const broker::Member& impostor) {
+            std::uint32_t const host = impostor.id.value() - 1;
+            if (scene.cluster.member(host) != impostor) {
+                return true;
+            }
+            // Peers that had never met the former disk may rely on this one by now.
+            if (holds_entries(scene, host) &&
+                !scene.disks.peek_budget(host, DamageClass::detectable).allowed) {
+                return false;
+            }
+            scene.disks.replace_disk(host, {}, true);
+            scene.restart(host);
+            return true;
+        });
+    }
+
+    static bool holds_entries(const FaultScene& scene, std::uint32_t host) {
+        return std::ranges::any_of(scene.topics.existing_partitions(), [&](std::uint32_t number) {
+            return scene.disks.truth()
+                       .written_log(host + 1, broker::PartitionId{number})
+                       .last_index() != broker::LogIndex{};
+        });
+    }
+
+    std::vector<broker::Member> impostors_;
 };
 
 /// Gives a broker an empty disk. The fault lasts until no partition has the old disk as a member.

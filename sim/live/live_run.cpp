@@ -259,7 +259,7 @@ private:
             result.lives.begin(), result.lives.end(),
             [](const NodeLife& life) { return life.probes.count(broker::Probe::ack_sent) > 0; });
         if (has_probes) {
-            collect_probes(round_.scenario, false, result);
+            collect_probes(round_.scenario, result);
         }
         decide(result, Ending{drained_, balanced, false, false});
         if (!deleted.empty()) {

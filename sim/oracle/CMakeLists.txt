@@ -2,7 +2,7 @@ brokersim_library(brokersim_oracle brokersim::oracle SIM_HEADERS
     HOT disk/disk_log.cpp disk/intact_bytes.cpp disk/segment.cpp disk_truth.cpp loss_ledger.cpp
         model/entry.cpp model/info_log.cpp model/partition_model.cpp model/producer_order.cpp
         answer_events.cpp event_stream.cpp fact_events.cpp node_records.cpp step_events.cpp
-    SOURCES disk/owed_log.cpp disk/proven_frames.cpp disk/replica_files.cpp disk/unparsed_bytes.cpp
+    SOURCES disk/owed_log.cpp disk/log_places.cpp disk/replica_files.cpp disk/unparsed_bytes.cpp
             groups/commit_ledger.cpp groups/expiry_rules.cpp
             groups/generation_rules.cpp groups/group_answers.cpp
             groups/group_call.cpp groups/group_checks.cpp groups/group_view.cpp

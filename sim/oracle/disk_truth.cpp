@@ -5,6 +5,7 @@
 #include "sim/oracle/disk/intact_bytes.h"
 
 #include <algorithm>
+#include <cstring>
 #include <utility>
 
 namespace brokersim {
@@ -30,25 +31,34 @@ broker::Bytes with_zeros(ByteSpan written, std::uint64_t size) {
     return bytes;
 }
 
-constexpr std::size_t state_slots = 2;  // their mirrors may follow
-
-[[gnu::noinline]] void write_slot(std::vector<broker::Bytes>& slots, std::uint64_t offset,
-                                  ByteSpan data) {
-    std::size_t const slot = offset / wal::hard_state_slot_stride;
-    slots.resize(std::max(slots.size(), slot + 1));
-    // A slot may be written in parts, and a failed sync may keep any of them.
-    std::uint64_t const begin = offset - slot * wal::hard_state_slot_stride;
-    slots[slot].resize(std::max(slots[slot].size(), begin + data.size()));
-    std::ranges::copy(data, slots[slot].begin() + static_cast<std::ptrdiff_t>(begin));
+/// The file may be written in parts, and a failed sync may keep any of them.
+[[gnu::noinline]] void write_slots(std::vector<broker::Bytes>& slots, std::uint64_t offset,
+                                   ByteSpan data) {
+    slots.resize(wal::hard_state_copies);
+    for (std::size_t copy = 0; copy < slots.size(); ++copy) {
+        std::uint64_t const at = copy * wal::hard_state_slot_stride;
+        std::uint64_t const begin = std::max(at, offset);
+        std::uint64_t const end = std::min(at + wal::hard_state_slot_bytes, offset + data.size());
+        slots[copy].resize(wal::hard_state_slot_bytes);
+        if (begin < end) {
+            std::memcpy(slots[copy].data() + (begin - at), &data[begin - offset], end - begin);
+        }
+    }
 }
 
-/// An update counts once its mirror is durable, too: until then, damage to one copy can take it.
-/// The same holds for each trailer by itself.
-std::optional<wal::HardStateSlot> complete_slot(const std::vector<broker::Bytes>& slots,
-                                                std::size_t place) {
-    ByteSpan const slot = slots[place];
-    ByteSpan const mirror = place + state_slots < slots.size() ? slots[place + state_slots] : slot;
-    return intact_slot({slot.begin(), std::ranges::mismatch(slot, mirror).in1});
+/// An update counts once no copy has an older one: until then, damage to the others can take it.
+std::optional<wal::HardStateSlot> oldest_slot(const std::vector<broker::Bytes>& slots) {
+    std::optional<wal::HardStateSlot> oldest;
+    for (const broker::Bytes& copy : slots) {
+        if (oldest && std::memcmp(copy.data(), slots.front().data(), copy.size()) == 0) {
+            continue;
+        }
+        std::optional<wal::HardStateSlot> const slot = intact_slot(copy);
+        if (slot && (!oldest || slot->sequence < oldest->sequence)) {
+            oldest = slot;
+        }
+    }
+    return oldest;
 }
 
 }  // namespace
@@ -60,8 +70,8 @@ DiskTruth::DiskTruth(std::uint32_t nodes, std::uint32_t partitions, CommittedLin
     for (std::uint32_t partition = 0; partition < partitions; ++partition) {
         FoldedLog const empty = FoldedLog::original();
         for (Node& node : nodes_) {
-            node.replicas.push_back(
-                Replica{DiskLog{PartitionId{partition}, committed_, empty}, {}, 0, {}, {}, {}, {}});
+            node.replicas.push_back(Replica{
+                DiskLog{PartitionId{partition}, committed_, empty}, {}, {}, 0, {}, {}, {}, {}});
         }
     }
     for (std::uint32_t node = 1; node <= nodes; ++node) {
@@ -100,23 +110,11 @@ void DiskTruth::file_created(std::uint32_t node, std::uint32_t inode, std::strin
     entry.is_state = parsed->segment == SegmentId{} && !entry.is_base;
 }
 
-void DiskTruth::file_reopened(std::uint32_t node, std::uint32_t inode, std::string_view name) {
-    File& entry = file(node, inode);
-    entry = File{};
-    file_created(node, inode, name);
-    entry.reopened = true;
-}
-
 [[gnu::flatten]] void DiskTruth::written(std::uint32_t node, std::uint32_t inode,
                                          std::uint64_t offset, ByteSpan data) {
     File& entry = file(node, inode);
     if (!entry.known || entry.is_state) {
         return;
-    }
-    if (entry.reopened && offset == 0) {
-        // Its first bytes are written over: it is to become another one.
-        entry.reopened = false;
-        entry.remade_of = entry.segment;
     }
     DiskLog& log = replica(node, entry.partition).log;
     if (entry.is_base) {
@@ -124,10 +122,21 @@ void DiskTruth::file_reopened(std::uint32_t node, std::uint32_t inode, std::stri
         log.files().write_base(inode, whole ? data : grow_head(entry.head, offset, data));
         return;
     }
-    if (Segment* const segment = entry.remade_of ? nullptr : log.files().segment_of(inode)) {
+    if (Segment* const segment = log.files().segment_of(inode)) {
         segment->read(offset, data, false);
-    } else if (!entry.begin_segment(log, inode, offset, data)) {
-        return;
+    } else {
+        // It may take the id of a lost file, and so end what that one held.
+        std::optional<FoldedLog> before;
+        if (log.files().segment_with(entry.segment) != nullptr) {
+            before = stored_log(node, entry.partition);
+        }
+        if (!entry.begin_segment(log, inode, offset, data)) {
+            return;
+        }
+        if (before) {
+            losses_->gave_up(node, entry.partition, *before,
+                             replica(node, entry.partition).hard_state.floor != Term{});
+        }
     }
     log.advance(false);
     losses_->log_advanced(node, entry.partition);
@@ -137,17 +146,14 @@ void DiskTruth::file_reopened(std::uint32_t node, std::uint32_t inode, std::stri
                                                       std::uint64_t offset, ByteSpan data) {
     ByteSpan const start = offset == 0 ? data : grow_head(head, offset, data);
     std::optional<wal::SegmentHeader> const header = wal::decode_segment_header(start);
-    // A partial first write leaves no header, and a failed one of a new header the old one.
-    if (!header || header->segment == remade_of) {
+    // A partial first write leaves no header.
+    if (!header) {
         // Only a write into the header can change that, and it replaces what follows. The rest
         // may be a whole segment of zeros.
         ByteSpan kept = offset == 0 ? data : head;
         kept = kept.first(std::min<std::size_t>(kept.size(), wal::segment_header_bytes));
         head = broker::Bytes(kept.begin(), kept.end());
         return false;
-    }
-    if (std::optional<SegmentId> const former = std::exchange(remade_of, std::nullopt)) {
-        log.unlink_segment(*former, false);
     }
     Segment fresh;
     fresh.header = *header;
@@ -167,7 +173,7 @@ void DiskTruth::file_reopened(std::uint32_t node, std::uint32_t inode, std::stri
         return;
     }
     if (entry.is_state) {
-        write_slot(entry.slots, offset, data);
+        write_slots(entry.slots, offset, data);
         read_state(node, entry);
         return;
     }
@@ -178,7 +184,7 @@ void DiskTruth::file_reopened(std::uint32_t node, std::uint32_t inode, std::stri
         }
         return;
     }
-    Segment* const segment = entry.remade_of ? nullptr : log.files().segment_of(inode);
+    Segment* const segment = log.files().segment_of(inode);
     if (segment == nullptr) {
         (void)grow_head(entry.durable_head, offset, data);
         return;
@@ -193,23 +199,12 @@ void DiskTruth::file_reopened(std::uint32_t node, std::uint32_t inode, std::stri
         return;
     }
     Replica& of = replica(node, file.partition);
-    wal::SyncedEnd& synced = of.log.files().synced;
-    synced = wal::SyncedEnd{};
-    wal::NewestSegment& newest = of.log.files().newest;
-    newest = wal::NewestSegment{};
-    for (std::size_t place = 0; place < std::min(file.slots.size(), state_slots); ++place) {
-        std::optional<wal::HardStateSlot> const slot = complete_slot(file.slots, place);
-        if (slot && slot->newest && slot->newest->is_later_than(newest)) {
-            newest = *slot->newest;
-        }
-        if (slot && slot->synced.end > synced.end) {
-            synced = slot->synced;
-        }
-        if (slot && slot->sequence > of.hard_state_sequence) {
-            of.hard_state_sequence = slot->sequence;
-            of.hard_state = slot->state;
-            of.latest_term = std::max(of.latest_term, slot->state.term);
-        }
+    std::optional<wal::HardStateSlot> const slot = oldest_slot(file.slots);
+    if (slot && slot->sequence > of.hard_state_sequence) {
+        of.hard_state_sequence = slot->sequence;
+        of.hard_state = slot->state;
+        of.latest_term = std::max(of.latest_term, slot->state.term);
+        of.log.files().synced = slot->synced;
     }
     losses_->state_stored(node, file.partition);
 }
@@ -310,7 +305,7 @@ void DiskTruth::power_lost(std::uint32_t node) {
                                                                        : replica.log.written();
         replica.log.lose_power();
         replica.hard_state_sequence = 0;
-        replica.hard_state = HardState{};
+        replica.state_before_loss = std::exchange(replica.hard_state, HardState{});
     }
     for (File& entry : nodes_[node - 1].files) {
         entry.state_linked_durably = false;
@@ -333,10 +328,9 @@ void DiskTruth::survived(std::uint32_t node, std::uint32_t inode, std::string_vi
     if (entry.is_state) {
         entry.state_linked_durably = true;
         entry.slots.clear();
-        for (std::uint64_t at = 0; at < content.size(); at += wal::hard_state_slot_stride) {
-            ByteSpan const slot =
-                content.subspan(at, std::min(content.size() - at, wal::hard_state_slot_bytes_max));
-            entry.slots.emplace_back(slot.begin(), slot.end());
+        write_slots(entry.slots, 0, content);
+        if (Replica& of = replica(node, entry.partition); !oldest_slot(entry.slots)) {
+            of.hard_state = of.state_before_loss;  // a broker must not go on with less
         }
         read_state(node, entry);
         return;
@@ -359,7 +353,6 @@ void DiskTruth::survived(std::uint32_t node, std::uint32_t inode, std::string_vi
         return;  // it was on its way to another name
     }
     if (segment == nullptr || segment->header.segment != header->segment) {
-        // One that was to become another is itself again.
         Segment former;
         former.header = *header;
         former.inode = inode;

@@ -6,7 +6,7 @@
 // code. The parts are in disk/:
 //   segment.h        the frames of a segment file        replica_files.h  which files form a log
 //   disk_log.h       folds the files into a log          folded_log.h     such a log
-//   proven_frames.h  which frames a recovery must not take for a torn tail
+//   log_places.h     where its frames and files lie
 //   owed_log.h       what every recovery of damaged files must find again
 // What may legally vanish from a disk is not decided here: see loss_ledger.h.
 #pragma once
@@ -43,7 +43,6 @@ public:
 
     // DiskWatcher
     void file_created(std::uint32_t node, std::uint32_t inode, std::string_view name) override;
-    void file_reopened(std::uint32_t node, std::uint32_t inode, std::string_view name) override;
     void written(std::uint32_t node, std::uint32_t inode, std::uint64_t offset,
                  ByteSpan data) override;
     void durable(std::uint32_t node, std::uint32_t inode, std::uint64_t offset,
@@ -79,7 +78,7 @@ public:
         return durability_ == broker::Durability::fsync ? durable_log(node, partition)
                                                         : written_log(node, partition);
     }
-    /// The files of the log, for proven_frames.h.
+    /// The files of the log, for log_places.h.
     [[nodiscard]] bool contradicts_base(std::uint32_t node, PartitionId partition) const {
         return replica(node, partition).log.contradicts_base();
     }
@@ -88,6 +87,12 @@ public:
     }
     [[nodiscard]] HardState hard_state(std::uint32_t node, PartitionId partition) const {
         return replica(node, partition).hard_state;
+    }
+    /// The partition whose hard state this file holds, or will.
+    [[nodiscard]] std::optional<PartitionId> state_of(std::uint32_t node,
+                                                      std::uint32_t inode) const {
+        const File& of = nodes_[node - 1].files.at(inode);
+        return of.known && of.is_state ? std::optional{of.partition} : std::nullopt;
     }
     /// The latest term that this voter has stored, on the disk that makes it that voter.
     [[nodiscard]] Term term_of(const broker::Member& voter, PartitionId partition) const;
@@ -107,6 +112,7 @@ private:
     struct Replica {
         DiskLog log;
         HardState hard_state;
+        HardState state_before_loss;
         std::uint64_t hard_state_sequence = 0;
         Term latest_term;                               // ever stored on this disk
         std::map<broker::DiskUuid, Term> former_terms;  // the same, of disks that are gone
@@ -119,12 +125,9 @@ private:
         bool is_state = false;
         bool is_base = false;
         SegmentId segment;  // 0: no segment
-        bool reopened = false;
-        /// The segment that it still is, while it is to become another one.
-        std::optional<SegmentId> remade_of;
         bool known = false;
         bool state_linked_durably = false;
-        std::vector<broker::Bytes> slots;  // state files: durable bytes of the slots and mirrors
+        std::vector<broker::Bytes> slots;  // state files: durable bytes of each copy
         broker::Bytes head;          // others: written so far of a header that is not whole yet
         broker::Bytes durable_head;  // and durable, where writes need no sync
 

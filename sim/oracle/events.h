@@ -13,7 +13,7 @@
 #include "broker_core/protocol/metadata.h"
 #include "broker_core/raft/message.h"
 #include "sim/devices/virtual_network.h"
-#include "sim/oracle/disk/proven_frames.h"
+#include "sim/oracle/disk/replica_files.h"
 #include "sim/oracle/model/partition_model.h"
 #include "sim/oracle/report.h"
 
@@ -55,10 +55,11 @@ struct AtBroker {
 
 // Before a step -------------------------------------------------------------------------------
 
-/// A process is about to read its disk. damage: the bytes that it cannot read.
+/// A process is about to read its disk.
 struct ProcessStarting {
     std::uint32_t node;
-    const Unreadable& damage;
+    const Unreadable& damage;   // the bytes that it cannot read
+    const Unreadable& misread;  // these, and the bytes that one read will get wrong
 };
 
 /// A disk operation of the partition has completed.

@@ -109,6 +109,8 @@ void apply_fact(Stream& stream, const AtReplica& at, const Fact& fact, const Bro
         case FactKind::admin_accepted:
         case FactKind::admin_refused:
         case FactKind::transfer_failed:
+        case FactKind::contradicted:
+        case FactKind::diverged:
         case FactKind::fate:
         case FactKind::deleted:
             break;

@@ -107,7 +107,7 @@ void LossLedger::reverting(std::uint32_t node, Setback cause) {
     owner.losing.reset();
     if (!counts_synced_) {
         owner.losing = LossReason::not_synced;
-    } else if (cause == Setback::power_loss && std::exchange(owner.next_loss_excused, false)) {
+    } else if (cause == Setback::power_loss && std::exchange(owner.disk.next_power_loss, false)) {
         owner.losing = LossReason::beyond_budget;
     }
 }
@@ -140,6 +140,10 @@ void LossLedger::gave_up(std::uint32_t node, PartitionId partition, const Folded
         }
         if (nodes_[node - 1].expects_damage) {
             of.excuses.insert_or_assign(entry, Excuse{LossReason::beyond_budget, any_term});
+        } else if (!under_repair && !counts_synced_) {
+            // B16 has checked that the node never counted it as synced.
+            of.excuses.insert_or_assign(entry, Excuse{LossReason::not_synced, any_term});
+            of.has_cut_unsynced = true;
         }
     }
 }

@@ -54,8 +54,8 @@ namespace brokersim {
 /// Why an entry that a node had stored may be missing there. The table above says what each reason
 /// excuses, and for how long.
 enum class LossReason : std::uint8_t {
-    /// The durability mode counts an entry as stored before it is synced, and a power loss or a
-    /// failed sync took it.
+    /// The durability mode counts an entry as stored before it is synced, and a power loss, a
+    /// failed sync or damage took it.
     not_synced,
     /// The disk lost it by damage beyond the fault budget, which the scenario allows.
     beyond_budget,
@@ -111,13 +111,13 @@ public:
         return replica(node, partition).lost_last;
     }
 
+    /// Whether a recovery has cut damaged entries that are `not_synced`, since the last call.
+    bool take_unsynced_cut(std::uint32_t node, PartitionId partition) {
+        return std::exchange(replica(node, partition).has_cut_unsynced, false);
+    }
+
     /// The node's stored entries from `first` on are `overwritten`, once its disk drops them.
     void overwrite(std::uint32_t node, PartitionId partition, LogIndex first);
-    /// What the node's next power loss takes is `beyond_budget`.
-    void excuse_next_loss(std::uint32_t node) { nodes_[node - 1].next_loss_excused = true; }
-    [[nodiscard]] bool next_loss_is_excused(std::uint32_t node) const {
-        return nodes_[node - 1].next_loss_excused;
-    }
     /// The node's disk has damage beyond the budget: what the node gives up when it finds the
     /// damage is `beyond_budget`, until recovered().
     void expect_damage(std::uint32_t node) { nodes_[node - 1].expects_damage = true; }
@@ -134,6 +134,7 @@ public:
         /// What the disk loses until the node's next start is `beyond_budget`, also if it is
         /// replaced.
         bool while_down = false;
+        bool next_power_loss = false;  // what that takes is `beyond_budget`
     };
     [[nodiscard]] DiskExcuse& disk(std::uint32_t node) { return nodes_[node - 1].disk; }
     [[nodiscard]] const DiskExcuse& disk(std::uint32_t node) const { return nodes_[node - 1].disk; }
@@ -180,6 +181,7 @@ private:
         std::set<EntryKey> under_repair;
         std::set<EntryKey> overwritten;  // and still stored
         std::uint64_t lost_last = 0;
+        bool has_cut_unsynced = false;
 
         [[nodiscard]] bool lost_any() const {
             return !excuses.empty() || !within_budget.empty() || !under_repair.empty() ||
@@ -188,7 +190,6 @@ private:
     };
     struct Node {
         std::vector<Replica> replicas;  // by partition
-        bool next_loss_excused = false;
         bool expects_damage = false;
         DiskExcuse disk;
         /// By partition: the last committed entry that it stored before it reverted.

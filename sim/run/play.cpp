@@ -142,7 +142,7 @@ RunResult play(const Scenario& scenario, std::uint64_t seed, const RunOptions& o
         result.send_rates = reports::send_rates(history);
     }
     collect_violated(result);
-    collect_probes(scenario, config.tuning.raft.commit_before_own_sync, result);
+    collect_probes(scenario, result);
     // A violation may explain why the world's counts differ from the history. Without one, the
     // harness has a bug.
     std::string const imbalance =
@@ -157,8 +157,12 @@ RunResult play(const Scenario& scenario, std::uint64_t seed, const RunOptions& o
             result.ended_by_watch ? "run.wall_limit, in processor time" : "run.max_events",
             result.virtual_ns / 1'000'000'000, config.virtual_time.nanoseconds() / 1'000'000'000));
     }
+    bool const assumes_acks = std::ranges::any_of(config.producers, [](const auto& producer) {
+        return producer.flavour == ProducerFlavour::implicit_ack;
+    });
     decide(result,
-           Ending{drained, balanced, hung, partitions > 0 && result.excuses.size() == partitions});
+           Ending{drained, balanced, hung, partitions > 0 && result.excuses.size() == partitions,
+                  options.checks.invariants && result.excuses.empty() && !assumes_acks});
     if (result.verdict == RunVerdict::pass && !unstored.empty()) {
         result.verdict = RunVerdict::inconclusive;
         result.inconclusive_reasons.push_back(std::move(unstored));

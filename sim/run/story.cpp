@@ -294,6 +294,8 @@ void Story::on_fact(std::uint32_t node, std::uint32_t incarnation, const broker:
         case broker::FactKind::admin_accepted:
         case broker::FactKind::admin_refused:
         case broker::FactKind::transfer_failed:
+        case broker::FactKind::contradicted:
+        case broker::FactKind::diverged:
         case broker::FactKind::fate:
         case broker::FactKind::deleted:
             break;

@@ -154,7 +154,7 @@ void collect_faults(const std::vector<ElementState>& elements, RunResult& result
         bool const effective = state.fate == ElementFate::effective;
         bool const fired = effective || state.fate == ElementFate::fired;
         at->fired += fired ? 1U : 0U;
-        at->due += effective || (fired && state.had_chance) ? 1U : 0U;
+        at->due += effective || (fired && state.had_chance && state.spared.empty()) ? 1U : 0U;
         if (effective) {
             ++at->effective;
         }
@@ -238,7 +238,7 @@ std::string why_unstored(const Scenario& scenario, const RunOutcome& outcome,
                                              : "; no step began");
 }
 
-void collect_probes(const Scenario& scenario, bool commit_before_own_sync, RunResult& result) {
+void collect_probes(const Scenario& scenario, RunResult& result) {
     for (const std::string& name : scenario.expect.reaches) {
         std::optional<broker::Probe> const probe = broker::probe_named(name);
         if (probe && result.probe(*probe) == 0) {
@@ -254,10 +254,8 @@ void collect_probes(const Scenario& scenario, bool commit_before_own_sync, RunRe
                                  broker::name_of(stage.probe)));
         }
     }
-    bool const backed_by_followers =
-        commit_before_own_sync && result.probe(broker::Probe::wal_append_done) > 0;
     for (const NodeLife& life : result.lives) {
-        if (!backed_by_followers && acked_without_append(life.probes)) {
+        if (acked_without_append(life.probes)) {
             add_once(result.violated, "I-02");
         }
     }
@@ -284,7 +282,8 @@ void decide(RunResult& result, const Ending& ending) {
         result.verdict = RunVerdict::void_run;
     } else if (!ending.drained ||
                (result.judgement.verdict == reports::Verdict::inconclusive &&
-                !(ending.all_excused && result.judgement.count(Code::vacuous) > 0))) {
+                !(result.judgement.count(Code::vacuous) > 0 ? ending.all_excused
+                                                            : ending.has_traced_acks))) {
         result.verdict = RunVerdict::inconclusive;
         result.inconclusive_reasons.emplace_back(ending.drained
                                                      ? why_unproven(result.judgement)

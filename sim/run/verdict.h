@@ -21,6 +21,9 @@ struct Ending {
     bool hung = false;
     /// No partition could make progress, because of damage that excuses the broker.
     bool all_excused = false;
+    /// Rule B9 has found the batch of each acknowledgement without an offset in a log, so retention
+    /// explains why no client has read it.
+    bool has_traced_acks = false;
 };
 
 /// Fills in the header and the configuration of the history, for the judge and for reports.
@@ -35,7 +38,7 @@ void collect_faults(const std::vector<ElementState>& elements, RunResult& result
 void collect_ack_gap(const ExpectSpec& expect, const reports::History& history, RunResult& result);
 void collect_violated(RunResult& result);
 /// Checks the probes. A required probe that no broker reached makes the run void.
-void collect_probes(const Scenario& scenario, bool commit_before_own_sync, RunResult& result);
+void collect_probes(const Scenario& scenario, RunResult& result);
 void decide(RunResult& result, const Ending& ending);
 
 /// Explains why the workload stored nothing and so proves nothing; empty if that is not the case.
@@ -50,9 +53,7 @@ void add_void(RunResult& result, VoidReason kind, std::string text);
 
 /// Rule I-02: whether a process acknowledged batches without ever completing an append. It is
 /// checked per process, because a log line that proves a write may come from another one. Retries
-/// of committed batches are exempt, since recovered state answers them. If a leader may commit
-/// before its own sync (Raft thesis 10.2.1), collect_probes() accepts the appends of its followers,
-/// and R16 checks the disks of the quorum.
+/// of committed batches are exempt, since recovered state answers them.
 [[nodiscard]] bool acked_without_append(const broker::Probes& probes);
 
 }  // namespace brokersim

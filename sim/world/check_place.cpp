@@ -20,6 +20,7 @@ constexpr MovedCheck moved_checks[] = {
     {"file_replacement.begin", "clean_mark.begin"},
     {"group_commit.mark_synced", "group_sync.on_sync_done"},
     {"group_commit.on_write_done", "group_sync.write_rest"},
+    {"hard_state.encode_hard_state", "hard_state.encode_hard_state_slot"},
     {"leader.propose", "raft.propose"},
     {"node.begin_step", "node.step"},
     {"outbox.take", "promises.take"},

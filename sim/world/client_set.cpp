@@ -120,10 +120,14 @@ void ClientSet::close(std::uint32_t connection) {
     const Connection& given_up = setting_.network.connections().at(connection);
     const Host& host = cluster_[given_up.broker];
     if (given_up.reaches(host.incarnation) && given_up.arrived > 0) {
+        // A reassignment is stored before it is answered.
+        bool const may_lack_space =
+            given_up.expected.front().kind == RequestKind::admin &&
+            trouble_of(*host.disk).refusals > host.process.trouble_before.refusals;
         checks_.publish(
             ClientGaveUp{given_up, *host.node(),
                          calm_since_ && progress_.is_healthy(host) ? *calm_since_ : Time::never(),
-                         host.is_idle(setting_.now())});
+                         host.is_idle(setting_.now()) && !may_lack_space});
     }
     setting_.network.connections().close_by_client(connection);
 }

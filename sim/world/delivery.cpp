@@ -179,10 +179,9 @@ void Delivery::introduce(const Host& sender, std::uint32_t incarnation, Host& ho
     broker::BrokerId const to{host.number};
     broker::ConnectionId const link = link_of(from, incarnation);
     host.process.links.push_back(link);
-    std::vector<Bytes> const datagrams =
-        sender.up() && sender.incarnation == incarnation
-            ? sender.process.server->introduction(to)
-            : sender.ended.introductions.of(incarnation, link_of(to, host.incarnation));
+    std::vector<Bytes> const datagrams = sender.up() && sender.incarnation == incarnation
+                                             ? sender.process.server->introduction(to)
+                                             : sender.ended.introductions.of(incarnation, to);
     std::uint32_t const receiver = host.incarnation;
     for (const Bytes& datagram : datagrams) {
         if (host.up() && host.incarnation == receiver) {

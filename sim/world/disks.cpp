@@ -51,14 +51,14 @@ bool Disks::can_vote(const Host& host, PartitionId partition) const {
            !cluster_.withholds_vote(host, partition);
 }
 
-Unreadable Disks::unreadable_on(const Host& host) const {
+Unreadable Disks::unreadable_on(const Host& host, WrongReads which) const {
     const VirtualDisk& disk = *host.disk;
     if (!disk.faults().damage.any() && !disk.faults().errors.any() &&
         !losses_.disk(host.number).lost_synced_data) {
         return {};
     }
-    return [&disk](std::uint32_t inode, std::uint64_t begin, std::uint64_t end) {
-        return disk.faults().damage.is_damaged(inode, begin, end);
+    return [&disk, which](std::uint32_t inode, std::uint64_t begin, std::uint64_t end) {
+        return disk.faults().damage.is_damaged(inode, begin, end, which);
     };
 }
 
@@ -233,7 +233,7 @@ BudgetAnswer Disks::ask_budget(std::uint32_t host, DamageClass damage, std::stri
 
 void Disks::pass_budget(std::uint32_t host, DamageClass damage, std::string_view by,
                         std::string_view why) {
-    losses_.excuse_next_loss(host + 1);
+    losses_.disk(host + 1).next_power_loss = true;
     losses_.expect_damage(host + 1);
     exceed_budget(cluster_[host], damage, by, why);
 }
@@ -260,8 +260,37 @@ void Disks::exceed_budget(const Host& host, DamageClass damage, std::string_view
 // Power losses and disk replacement
 
 bool Disks::syncs_may_lie(const DiskTraits& traits) const {
-    return plans_lost_fsync_ || traits.syncs_lie || !traits.atomic_sectors ||
-           (traits.sync_failure == SyncFailure::late && plans_sync_error_);
+    return !only_tears(traits) || !traits.atomic_sectors;
+}
+
+bool Disks::only_tears(const DiskTraits& traits) const {
+    return !plans_lost_fsync_ && !traits.syncs_lie &&
+           !(traits.sync_failure == SyncFailure::late && plans_sync_error_);
+}
+
+// A voter whose disk silently returns to an older vote may vote twice in one term, and no system
+// can prevent that without a second disk. The budget allows it only for `wipe`.
+void Disks::keep_votes(Host& host) {
+    host.disk->faults().lies.make_true([&](const DiskLies::Lie& lie) {
+        std::optional<PartitionId> const partition = truth().state_of(host.number, lie.inode);
+        if (!partition) {
+            return false;
+        }
+        // A part of a write that was cut short holds no whole slot to compare.
+        std::uint64_t const rest = lie.before.size() % broker::wal::hard_state_slot_stride;
+        bool forgets = lie.offset % broker::wal::hard_state_slot_stride != 0 ||
+                       (rest > 0 && rest < broker::wal::hard_state_slot_bytes);
+        for (std::size_t at = 0; at < lie.before.size();
+             at += broker::wal::hard_state_slot_stride) {
+            auto const slot = broker::wal::decode_hard_state_slot(ByteSpan{lie.before}.subspan(at));
+            forgets =
+                forgets || (slot && slot->state != truth().hard_state(host.number, *partition));
+        }
+        if (forgets && lie.element != no_element) {
+            faults_.mark_spared(lie.element, "a broker would forget its vote");
+        }
+        return forgets;
+    });
 }
 
 void Disks::declare_lost_entries(const Host& host) const {
@@ -280,18 +309,21 @@ CrashReport Disks::lose_power(Host& host, const Survival& loss) {
                         host.disk->faults().lies.any() || !traits.atomic_sectors;
     bool const asks =
         syncs_may_lie(traits) && counts && host.disk->faults().lies.synced_writes() > 0;
+    // A torn sector leaves the rest of the disk as evidence.
+    DamageClass const damage = only_tears(traits) ? DamageClass::detectable : DamageClass::silent;
     BudgetAnswer const answer =
-        asks ? peek_budget(host.index(), DamageClass::silent) : BudgetAnswer{false, "", true};
-    if (losses_.next_loss_is_excused(host.number)) {
+        asks ? peek_budget(host.index(), damage) : BudgetAnswer{false, "", true};
+    if (losses_.disk(host.number).next_power_loss) {
         losses_.disk(host.number).while_down = true;
     }
     bool const beyond = may_exceed(answer);
     if (beyond) {
-        losses_.excuse_next_loss(host.number);
+        losses_.disk(host.number).next_power_loss = true;
     }
     bool const lost = answer.allowed || beyond;
     if (lost) {
         note_reverting(host);
+        keep_votes(host);
     }
     for (const DiskLies::Lie& lie : host.disk->faults().lies.told()) {
         if (!lost && lie.element != no_element) {
@@ -344,7 +376,7 @@ void Disks::replace_disk(std::uint32_t index, const DiskImage& image, bool new_i
     if (losses_.disk(host.number).while_down) {
         // The power loss was allowed to lose synced data. Extend that excuse to the loss of the
         // whole disk.
-        losses_.excuse_next_loss(host.number);
+        losses_.disk(host.number).next_power_loss = true;
     }
     CHECK(host.disk->operations().none_in_flight());
     host.disk->files().replace(image);

@@ -36,7 +36,7 @@ public:
     CrashReport lose_power(Host& host, const Survival& loss);
     /// A predicate for the byte ranges that a process starting now cannot read; empty if the disk
     /// has no faults.
-    [[nodiscard]] Unreadable unreadable_on(const Host& host) const;
+    [[nodiscard]] Unreadable unreadable_on(const Host& host, WrongReads which) const;
     /// Declares a legal loss for each partition whose stored entries this disk has just lost.
     void declare_lost_entries(const Host& host) const;
 
@@ -58,13 +58,17 @@ public:
     }
     void replace_disk(std::uint32_t host, const DiskImage& image, bool new_identity) override;
     void repair(std::uint32_t host) override;
-    /// Whether a power loss may take data that syncs reported durable.
-    [[nodiscard]] bool syncs_may_lie(const DiskTraits& traits) const;
     /// Whether the disk counts as undamaged for max_damaged: it was never damaged, or is fully
     /// repaired.
     [[nodiscard]] bool is_undamaged(const Host& host) const;
 
 private:
+    /// Whether a power loss may take data that syncs reported durable.
+    [[nodiscard]] bool syncs_may_lie(const DiskTraits& traits) const;
+    /// Whether it can do so by a torn sector at most.
+    [[nodiscard]] bool only_tears(const DiskTraits& traits) const;
+    /// Makes the lies about term and vote come true, before a power loss exposes the others.
+    void keep_votes(Host& host);
     /// Whether the damage budget refuses the damage, but the scenario's budget mode `beyond` allows
     /// it anyway.
     [[nodiscard]] bool may_exceed(const BudgetAnswer& answer) const {

@@ -56,10 +56,8 @@ DrillPlan Drills::plan(std::uint32_t host, DrillAction action, std::uint64_t see
                    .now = cluster_[host].clock.at(setting_.now()),
                    .seed = seed};
     for (const Host& copied : cluster_.hosts()) {
-        DrillBroker& broker = plan.brokers.emplace_back(
-            DrillBroker{server_config(setting_, copied, false), std::nullopt});
-        // The manual's repairs rely on this, and brokerd cannot turn it off.
-        broker.flags.tuning.wal.track_newest_segment = true;
+        DrillBroker& broker =
+            plan.brokers.emplace_back(DrillBroker{server_config(setting_, copied), std::nullopt});
         if (!copied.has_empty_disk && disks_.is_undamaged(copied)) {
             broker.directory = copied.disk->files().image();
         }

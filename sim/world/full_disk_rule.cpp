@@ -32,6 +32,17 @@ std::uint64_t reserve_needed_after(const broker::raft::Log& log, LogIndex index)
     return bytes == 0 ? 0 : bytes + 64 * 1024;
 }
 
+/// The same for the copy that a follower must keep of the entries that its leader contradicts.
+std::uint64_t reserve_needed_for_copy(const broker::raft::Log& own,
+                                      const broker::raft::Log& leader) {
+    LogIndex agreed = own.start();
+    while (agreed < own.last_index() &&
+           leader.may_match(agreed.next(), own.term_at(agreed.next()))) {
+        ++agreed;
+    }
+    return reserve_needed_after(own, agreed);
+}
+
 /// A number that changes whenever the replica stores entries or sends snapshot chunks.
 std::uint64_t progress_of(const broker::Replica& replica) {
     std::uint64_t progress = replica.wal().progress().stored().value();
@@ -108,13 +119,16 @@ void FullDiskRule::check_commit(const Host& leader, const broker::Replica& repli
     auto const could_store = [&](const broker::Member& voter) {
         const Host& host = hosts_[voter.id.value() - 1];
         const broker::Replica* const own = host.serving(partition);
-        return own != nullptr && host.disk_uuid == voter.disk &&
-               own->raft().commit() >= raft.commit() &&
-               own->wal().progress().stored() >= raft.commit() &&
-               (!own->wal().space().is_short() ||
-                host.disk->spare_reserve_bytes() >=
-                    needed +
-                        reserve_needed_after(own->raft().log(), own->wal().progress().stored()));
+        if (own == nullptr || host.disk_uuid != voter.disk) {
+            return false;
+        }
+        LogIndex const stored = own->wal().progress().stored();
+        std::uint64_t const copy = reserve_needed_for_copy(own->raft().log(), raft.log());
+        bool const has_space =
+            !own->wal().space().is_short() && (copy == 0 || has_room(*host.disk, copy));
+        return own->raft().commit() >= raft.commit() && stored >= raft.commit() &&
+               (has_space || host.disk->spare_reserve_bytes() >=
+                                 needed + copy + reserve_needed_after(own->raft().log(), stored));
     };
     if (entries > 0 && could_store({broker::BrokerId{leader.number}, leader.disk_uuid}) &&
         has_quorum(raft.configuration(), could_store)) {
@@ -152,8 +166,14 @@ void FullDiskRule::check_empty_log(const Host& host, const broker::Replica& repl
     // The broker needs space for the entries that it has not stored yet, and then for a snapshot
     // file and the smallest segment.
     const broker::raft::Log& log = replica.raft().log();
-    std::uint64_t const needed = 2 * log.snapshot_bytes().size() + 16 * 1024 +
-                                 reserve_needed_after(log, replica.wal().progress().stored());
+    std::uint64_t needed = 2 * log.snapshot_bytes().size() + 16 * 1024 +
+                           reserve_needed_after(log, replica.wal().progress().stored());
+    for (const Host& other : hosts_) {
+        if (const broker::Replica* const leader = other.serving(partition);
+            leader != nullptr && leader->leads()) {
+            needed += reserve_needed_for_copy(log, leader->raft().log());
+        }
+    }
     bool const can_write = has_room(disk, needed) || disk.spare_reserve_bytes() >= needed;
     if (can_write && needs_no_records(host, partition)) {
         checks_.violations().add("L8.full", host.number, [&] {

@@ -2,8 +2,7 @@
 //
 // A real link is a TCP connection, so they arrive before all else. Simulated datagrams are lost and
 // reordered one by one. So the receiver gets the introduction together with the first datagram that
-// reaches it from that process, which may have ended by then. Two processes that never ran at the
-// same time had no connection, so such a late datagram comes without an introduction.
+// reaches it from that process, which may have ended by then.
 #pragma once
 
 #include "broker_core/base/bytes.h"
@@ -24,20 +23,18 @@ constexpr broker::ConnectionId link_of(broker::BrokerId from, std::uint32_t inca
 /// The introductions of a host's ended processes.
 class PastIntroductions {
 public:
-    /// receiver: link_of() the peer's process that runs while this one ends.
-    void keep(std::uint32_t incarnation, broker::ConnectionId receiver,
+    void keep(std::uint32_t incarnation, broker::BrokerId receiver,
               std::vector<broker::Bytes> introduction) {
         kept_[{incarnation, receiver}] = std::move(introduction);
     }
 
     [[nodiscard]] std::vector<broker::Bytes> of(std::uint32_t incarnation,
-                                                broker::ConnectionId receiver) const {
-        auto const found = kept_.find({incarnation, receiver});
-        return found == kept_.end() ? std::vector<broker::Bytes>{} : found->second;
+                                                broker::BrokerId receiver) const {
+        return kept_.at({incarnation, receiver});
     }
 
 private:
-    std::map<std::pair<std::uint32_t, broker::ConnectionId>, std::vector<broker::Bytes>> kept_;
+    std::map<std::pair<std::uint32_t, broker::BrokerId>, std::vector<broker::Bytes>> kept_;
 };
 
 }  // namespace brokersim

@@ -94,10 +94,11 @@ bool Processes::start(std::uint32_t index) {
 }
 
 Processes::BootFailure Processes::boot(Host& host, bool expected_clean) {
-    checks_.publish(ProcessStarting{host.number, disks_.unreadable_on(host)});
+    checks_.publish(ProcessStarting{host.number, disks_.unreadable_on(host, WrongReads::lasting),
+                                    disks_.unreadable_on(host, WrongReads::all)});
     try {
         auto started = broker::server::start_server(
-            server_config(setting_, host, disks_.syncs_may_lie(host.disk->files().spec().traits)),
+            server_config(setting_, host),
             {*host.disk, *host.schedule, host.network, *host.process.log,
              [&host, this] { return host.clock.at(setting_.now()); }});
         if (!started) {
@@ -210,10 +211,8 @@ void Processes::release(Host& host) {
     host.ended.lives.push_back(NodeLife{host.number, host.incarnation, host.node()->probes()});
     host.ended.counters.add_counters(host.node()->metrics());
     for (const Host& peer : cluster_.hosts()) {
-        if (broker::BrokerId const id{peer.number}; peer.up()) {
-            host.ended.introductions.keep(host.incarnation, link_of(id, peer.incarnation),
-                                          host.process.server->introduction(id));
-        }
+        broker::BrokerId const id{peer.number};
+        host.ended.introductions.keep(host.incarnation, id, host.process.server->introduction(id));
     }
     host.process = Process{};
     cluster_.past_roles().on_down(host);

@@ -9,8 +9,7 @@ namespace brokersim {
 
 using broker::server::NewDisk;
 
-broker::server::ServerConfig server_config(const Setting& setting, const Host& host,
-                                           bool syncs_may_lie) {
+broker::server::ServerConfig server_config(const Setting& setting, const Host& host) {
     broker::BrokerId const id{host.number};
     broker::server::ServerConfig config{
         .cluster = broker::ClusterId{broker::mix64(setting.config.run_id) | 1U},
@@ -20,7 +19,6 @@ broker::server::ServerConfig server_config(const Setting& setting, const Host& h
         .seed = broker::fold64(broker::fold64(setting.config.seed, host.number), host.incarnation),
         .decompressor = &unframed,
         .new_disk_id = host.disk_uuid};
-    config.tuning.wal.trust_clean_stop = !syncs_may_lie;
     if (host.has_empty_disk) {
         bool const founds = host.disk_uuid == setting.topics.formed_with(id).disk;
         config.new_disk = founds ? NewDisk::forms : NewDisk::replaces;

@@ -12,9 +12,8 @@ namespace brokersim {
 
 struct Host;
 
-/// The flags of the host's next process. syncs_may_lie: its disk may lose synced data.
-broker::server::ServerConfig server_config(const Setting& setting, const Host& host,
-                                           bool syncs_may_lie);
+/// The flags of the host's next process.
+broker::server::ServerConfig server_config(const Setting& setting, const Host& host);
 
 /// The log of one process. It also writes each line to the trace.
 class ProcessLog final : public broker::Log {

@@ -56,6 +56,15 @@ constexpr auto is_routine = [](const broker::Fact& fact) {
            fact.kind == fate;
 };
 
+/// The log that a replica begins to serve has done without its lost files.
+void unlink_lost_logs(Host& host) {
+    for (const broker::Fact& fact : host.node()->facts()) {
+        if (fact.kind == broker::FactKind::serving && host.disk->faults().damage.any()) {
+            host.disk->files().unlink_lost(fmt::format("p{}-", fact.partition.value()));
+        }
+    }
+}
+
 }  // namespace
 
 Steps::Steps(const Setting& setting, RunChecks& checks, Cluster& cluster, Processes& processes,
@@ -153,6 +162,9 @@ void Steps::credit_memory(Host& host) {
     if (!node.facts().empty()) {
         trace_facts(host);
         cluster_.past_roles().on_step(host, done.event);
+        if (!host.process.recovered) [[unlikely]] {
+            unlink_lost_logs(host);
+        }
     }
     if (setting_.trace.observer() != nullptr) {
         setting_.trace.observer()->on_step(host.number, incarnation, node);
@@ -224,9 +236,11 @@ inline void Steps::trace_facts(const Host& host) const {
                             (fact.index.value() << 8U) ^ fact.term.value());
         setting_.trace.line([&] {
             constexpr const char* names[] = {
-                "leader",    "deposed", "accepted",  "truncated", "appended",
-                "committed", "serving", "installed", "compacted", "log start",
-                "asked for", "refused", "fate",      "deleted",   "transfer failed"};
+                "leader",  "deposed",   "accepted",        "truncated",    "appended",  "committed",
+                "serving", "installed", "compacted",       "log start",    "asked for", "refused",
+                "fate",    "deleted",   "transfer failed", "contradicted", "diverged"};
+            static_assert(std::size(names) ==
+                          static_cast<std::size_t>(broker::FactKind::diverged) + 1);
             std::string const last =
                 fact.last == LogIndex{} ? "" : fmt::format("..{}", fact.last.value());
             return fmt::format("n{}/{} {} {} term {} index {}{}{}", host.number, host.incarnation,
@@ -278,6 +292,11 @@ void Steps::note_recovered(Host& host) {
     host.process.recovered = true;
     host.disk->files().unlink_lost();
     checks_.losses().recovered(host.number);
+    for (const broker::PartitionInfo& info : setting_.topics.partitions()) {
+        if (checks_.losses().take_unsynced_cut(host.number, info.id)) {
+            setting_.declare_loss(info.id);
+        }
+    }
     announcements_.tell("node_recovered", host.index());
 }
 

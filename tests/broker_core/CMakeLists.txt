@@ -53,10 +53,11 @@ brokersim_test(test_broker SIM_HEADERS
             broker/notice_test.cpp broker/topics_test.cpp
             broker/duplicates_test.cpp broker/hand_back_test.cpp broker/in_sync_test.cpp
             broker/new_disk_test.cpp broker/reassignment_test.cpp broker/deadlines_test.cpp
-            broker/partition_set_test.cpp broker/released_queries_test.cpp
+            broker/partition_set_test.cpp
     LINK broker::node broker::compression)
 brokersim_test(test_server SIM_HEADERS
     SOURCES server/cluster_layout_test.cpp server/data_directory_test.cpp server/paced_disk_test.cpp
+            server/damaged_bytes_test.cpp server/upgrade_test.cpp
     LINK broker::server brokersim::sim)
 brokersim_test(test_posix SIM_HEADERS
     SOURCES posix/command_line_test.cpp posix/connection_memory_test.cpp posix/page_file_test.cpp

@@ -46,5 +46,9 @@ int fsync(int file) {
     bool const has_data = fstat(file, &status) == 0 && S_ISREG(status.st_mode);
     return has_data && is_marked(".sync") ? -1 : static_cast<int>(syscall(SYS_fsync, file));
 }
+
+int fdatasync(int file) {
+    return fsync(file);
+}
 }
 // NOLINTEND(readability-inconsistent-declaration-parameter-name)

@@ -84,15 +84,16 @@ def test_token_on_a_full_disk(cleanup):
 
 
 def test_empty_directories(cleanup):
-    """Neither counts as foreign, and only the one without --new-disk is reported."""
+    """Neither counts as foreign, and only the one without --new-disk is ignored."""
     cluster = formed(cleanup)
     for broker, flag in ((1, "--new-disk"), (2, "--new-cluster")):
         cluster.end(broker)
         shutil.rmtree(cluster.folder / str(broker))
         cluster.start(broker, flag)
         cluster.hear(1, "orders/0 has caught up")
-    cluster.hear(3, "n2 has another data directory without --new-disk")
-    assert not re.search("n1 has another|disagrees|other settings", cluster.said(3))
+    cluster.hear(3, "disagrees with n2: it has another data directory without --new-disk")
+    cluster.hear(2, "ignores this one")
+    assert not re.search("disagrees with n1|other settings", cluster.said(3))
 
 
 def test_other_flags(cleanup):

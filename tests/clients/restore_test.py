@@ -150,9 +150,13 @@ class TestLoneBroker:
         self.assert_newest_restored(lambda path: os.truncate(path, 512))
 
     def test_state_is_cut(self):
+        """One copy of the hard state is enough."""
         os.truncate(self.data / "p0.state", 4096)
 
-        self.assert_repaired("goes on with the term of its log")
+        before = self.cluster.said(1).count("accepts clients")
+        self.cluster.start(1)
+        self.cluster.hear(1, "accepts clients", times=before + 1)
+        assert self.kcat("-C", "-e", "-q").split() == RECORDS
 
 
 class TestTwoReplicas:

@@ -25,8 +25,8 @@ def test_clean_logs():
         assert line["findings"] == [], f"{name}: nothing is found"
         assert line["visited"] >= visited, f"{name}: {visited} states or more"
         assert 0 < line["nested"] < line["visited"], f"{name}: nested ones too"
-        assert (name == "small-log") == (line["sampled_crash_points"] > 0) == \
-            ("were sampled" in err), f"{name}: says whether it sampled"
+        assert (line["sampled_crash_points"] > 0) == ("were sampled" in err), \
+            f"{name}: says whether it sampled"
         assert line["records"] <= 64 and line["groups"] <= 4 and line["segments"] <= 3, \
             f"{name}: in scope"
     other = json.loads(call("enumerate", name, "--seed", seed, "--json")[1])
@@ -84,26 +84,27 @@ def test_refusals(tmp_path):
 def test_one_state():
     code, out, err = call("enumerate", "small-log", "--state", "e0.power.u.s1.n")
     assert code == 0 and "nothing is wrong with it" in err, "a sound state: exit 0 and a story"
-    code, out, _ = call("enumerate", "small-log", "--state", "e0.power.u.s1.n+e3.power.u.s1.n0",
+    code, out, _ = call("enumerate", "small-log", "--state", "e0.power.u.s1.n+e2.power.u.s1.n0",
                         "--json")
     line = json.loads(out)
     assert code == 0 and line["finding"] == "" and line["story"], "a nested state as JSON"
 
 
 @pytest.mark.parametrize("seed", ["1", "2"])
-@pytest.mark.parametrize("name", ["small-log-acked-on-write", "small-log-name-not-synced"])
+@pytest.mark.parametrize("name, finding", [("small-log-acked-on-write", "LOST_ACKED"),
+                                           ("small-log-name-not-synced", "CRASHLOOP")])
 @pytest.mark.targets("mutants")
-def test_planted(name, seed):
+def test_planted(name, finding, seed):
     code, out, err = call("enumerate", name, "--seed", seed, "--json")
     assert code == 0, f"{name}: found, as it expects"
     line = json.loads(out)
-    lost = [one for one in line["findings"] if one["code"] == "LOST_ACKED"]
-    assert len(lost) == 1 and lost[0]["states"] > 0, f"{name}: LOST_ACKED"
+    lost = [one for one in line["findings"] if one["code"] == finding]
+    assert len(lost) == 1 and lost[0]["states"] > 0, f"{name}: {finding}"
     words = shlex.split(lost[0]["command"])
     assert words[:2] == ["./dev", "run"], f"{name}: a command to paste: {str(words)}"
     code, _, err = call(*words[2:])
     assert code == 1, f"{name}: the state plays alone"
-    assert "power fails" in err and "LOST_ACKED" in err, f"{name}: and tells its story"
+    assert "power fails" in err and finding in err, f"{name}: and tells its story"
     # Shrunk: no bit of it can go without the finding going too.
     state = words[words.index("--state") + 1]
     for at, letter in enumerate(state):

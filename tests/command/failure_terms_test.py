@@ -11,7 +11,8 @@ from support import SMALL, impatient_scenario, run, stuck_scenario
 def explained(tmp_path, scenario):
     """What `explain` says of the scenario's first failure."""
     lines = map(json.loads, run("run", scenario, "--json", "--out", tmp_path).stdout.splitlines())
-    seed = next(line["seed"] for line in lines if line["verdict"] == "fail")
+    seed = next(line["seed"] for line in lines if line["verdict"] == "fail" and
+                "untold" not in line["signature"])
     done = run("explain", scenario, "--seed", seed)
     return done.stdout + done.stderr
 

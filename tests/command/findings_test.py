@@ -103,7 +103,7 @@ def test_shrunk_file_outlives_its_bug(tmp_path):
 
 @pytest.mark.targets("mutants")
 def test_shrinking_keeps_the_named_mechanism(tmp_path):
-    told = run("shrink", "quorum-list-unsorted", "--seed", "0x1d0b14e4db018fed",
+    told = run("shrink", "quorum-list-unsorted", "--seed", 2,
                "--out", tmp_path / "same-mechanism.json")
     assert "mechanism quorum_miscounted" in told.stdout + told.stderr, "the mechanism stays"
 

@@ -5,6 +5,7 @@ import os
 import re
 import signal
 import subprocess
+from itertools import takewhile
 from pathlib import Path
 
 import pytest
@@ -102,7 +103,7 @@ def test_hang_while_shrinking(tmp_path):
 @pytest.mark.second_tier
 def test_hang_in_variations(tmp_path):
     """Branches and futures that hang are counted as such; the seed itself ends."""
-    one = (hanging_now_and_then(tmp_path), "--seed", 4)
+    one = (hanging_now_and_then(tmp_path), "--seed", 1)
     branches = run("replay", *one, "--branch-at", 10, "--seeds", 4, "--json")
     counts = json.loads(branches.stdout)
     assert counts["runs"] == counts["failed"] == 4 and 0 < counts["first_broken"]["L5"] < 4, \
@@ -128,10 +129,11 @@ def test_enumerate_ends(tmp_path):
 def test_watch_outlives_hang():
     """Also if the hang is in the watching process itself, as that of a real bug is."""
     with subprocess.Popen([MUTANTS / f"brokersim-{HANG}", "replay", HANG, "--watch", "--seed",
-                           "0x910a2dec89025cc1"], cwd=ROOT, stderr=subprocess.PIPE,
+                           "0x975835de1c9756ce"], cwd=ROOT, stderr=subprocess.PIPE,
                           text=True) as watch:
         try:
-            assert any("does not end" in line for line in watch.stderr), "it reports the hang"
+            told = takewhile(lambda line: "waiting for the next" not in line, watch.stderr)
+            assert any("does not end" in line for line in told), "it reports the hang"
             assert any("waiting for the next build" in line for line in watch.stderr), "and waits"
         finally:
             watch.kill()

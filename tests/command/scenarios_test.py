@@ -259,3 +259,21 @@ def test_doc():
     code, out, _ = scenario("list", "--tag", "canary", "--tag", "raft")
     assert code == 0 and "promise-outlives-its-term" in out and "ack-on-write " not in out, \
         "list: all tags"
+
+
+def test_deleted_knobs(tmp_path):
+    path = tmp_path / "old.json"
+    head = '{"format": 1, "name": "old", "why": "w", "extends": "base-one-broker",\n "tuning": {'
+    for before, after in (
+            ('"wal.recycle": true', ""),
+            ('"wal.pad_groups": {"choice": [true, false]}, "raft.trailing": 3',
+             '"raft.trailing": 3'),
+            ('"raft.trailing": 3, "broker.acks1": "synced", "raft.read_index": false',
+             '"raft.trailing": 3'),
+            ('\n  "wal.frontier_slot": "off",\n  "raft.trailing": 3 // kept\n ',
+             '\n  "raft.trailing": 3 // kept\n ')):
+        path.write_text(head + before + "}}\n")
+        done = run("run", path, "--seeds", 1, "--out", tmp_path / "out")
+        assert done.returncode == 0 and "no longer exists" in done.stderr, "it runs, and warns"
+        assert scenario("check", "--fix", path)[0] == 0
+        assert path.read_text() == head + after + "}}\n", "--fix removes the keys, and only those"

@@ -80,20 +80,29 @@ def test_failure_in_the_past_is_certain():
         curve["failure"].startswith("R7"), "all futures fail"
 
 
-@pytest.mark.targets("mutants")
-def test_causes():
-    for bug, words in (("forgotten-producer-overtakes", "inferred it from a later sequence"),
-                       ("wiped-voter-accepted", "for the former disk of")):
-        told = run("replay", bug, "--seed", PLANTED_SEED).stderr
-        assert words in told, f"{bug}: {words}"
+def overtaking(folder):
+    """The arguments of a run in which a producer infers an ack that only the judge refutes."""
+    path = folder / "inferred.json"
+    path.write_text(json.dumps({
+        "format": 1, "name": "inferred", "why": "A batch overtakes one that was refused.",
+        "extends": "no-batch-overtakes-after-retirement",
+        "cluster": {"strict_unknown_producer": False}}))
+    return path, "--seed", "0xc85e84f460206f76"
 
 
 @pytest.mark.targets("mutants")
-def test_place_of_the_failure():
+def test_causes(tmp_path):
+    assert "inferred it from a later sequence" in run("replay", *overtaking(tmp_path)).stderr
+    told = run("replay", "wiped-voter-accepted", "--seed", PLANTED_SEED).stderr
+    assert "for the former disk of" in told
+
+
+@pytest.mark.targets("mutants")
+def test_place_of_the_failure(tmp_path):
     def explain(bug):
         return run("explain", bug, "--seed", OTHER_PLANTED_SEED).stdout
 
-    told = explain("forgotten-producer-overtakes")
+    told = run("explain", *overtaking(tmp_path)).stdout
     last = re.search(r'as far as "received" on n\d at event (\d+)', told)[1]
     assert re.search(rf" {last} .*VIOLATED", told), "an inferred ack: at the last request"
     told = explain("read-back-unchecked")

@@ -52,7 +52,7 @@ public:
     }
 
     Rig rig;
-    broker::WalTuning tuning{.files_may_be_restored = false};  // the tests store no term
+    broker::WalTuning tuning;
     broker::OpIds ops;
     broker::Probes probes;
     std::optional<broker::wal::Wal> log;
@@ -104,6 +104,7 @@ TEMPLATE_TEST_CASE("contract: a snapshot replaces the segments before it", "[con
     LogOn<TestType> bench;
     bench.boot();
     bench.settle();
+    bench.log->store(broker::HardState{Term{1}, broker::BrokerId{1}});
     for (int i = 0; i < 30; ++i) {
         bench.append();
         bench.settle();

@@ -163,8 +163,9 @@ def check_probes(report):
     code = "\n".join(without_comments((ROOT / path).read_text())
                      for path in files(".h", ".cpp") if path.startswith("broker_core/"))
     reached = set(re.findall(r"Probe::(\w+)", code))
+    retired = re.findall(r'X\((\w+), "only in old results', header)  # they keep their numbers
     for name in names:
-        if name not in reached:
+        if name not in reached and name not in retired:
             report("broker_core/base/probes.h", f"nothing reaches probe {name}")
 
 

@@ -9,7 +9,8 @@ from environment import BROKERSIM, BUILD, ROOT
 from live_case import Live, fault, scenario
 
 RELEASE = "e0b8235e"
-UPGRADE = str(ROOT / "tests/live/rolling-upgrade.json")
+UPGRADE = str(ROOT / "tests/live/upgrade.json")
+ROLLING = str(ROOT / "tests/live/rolling-upgrade.json")
 
 
 @pytest.fixture(name="previous")
@@ -32,10 +33,14 @@ def build_previous_brokerd():
 
 
 class TestVersions(Live):
-    def test_rolling_upgrade_with_kills(self, previous):
+    def test_upgrade(self, previous):
         self.live(UPGRADE, "--previous-brokerd", previous, "--keep")
         for broker in (1, 2, 3):
             assert self.kept(f"n{broker}.log").count("has migrated") == 1
+
+    def test_rolling_upgrade_with_kills(self, previous):
+        self.live(ROLLING, "--previous-brokerd", previous, "--keep")
+        assert "stop all brokers, and then start all" in self.kept("n1.log")
 
     def test_the_release_refuses_a_migrated_directory(self, previous):
         back = fault("back", "shutdown", target="n1", args={"version": "previous"},

@@ -247,7 +247,8 @@ class TestDataFolders(Released):
         return sorted(read.stdout.splitlines(), key=lambda line: int(line.split()[0]))
 
     @pytest.mark.parametrize("version, name", [("d0b4304", "clean"), ("d0b4304", "killed"),
-                                               ("d0b4304", "restarted"), ("manifest-2", "clean")])
+                                               ("d0b4304", "restarted"), ("manifest-2", "clean"),
+                                               ("manifest-3", "clean"), ("manifest-3", "killed")])
     def test_messages_and_offsets(self, version, name):
         recorded = (HERE / version / f"brokerd-{name}.read").read_text().splitlines()
         assert self.read_back(HERE / version, name) == recorded

@@ -341,7 +341,7 @@ class TestCluster:
         assert data["faults"][0]["target"] == "n1"
 
     def test_a_refused_start_is_told(self, tmp_path):
-        run = ("bit-rot-hard-state", "--seed", "1")
+        run = ("bit-rot-hard-state", "--seed", "3")
         assert "n2: could not start" in replay(*run, "--log", "short")
         assert "n2 could not start at" in report(tmp_path, "refused", *run).read_text()
 

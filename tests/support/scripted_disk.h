@@ -121,6 +121,11 @@ public:
         }
         return DiskDone{op.id, outcome};
     }
+    /// The place of the earliest pending operation on this open file; there must be one.
+    [[nodiscard]] std::size_t position_of(std::string const& name) const {
+        return static_cast<std::size_t>(std::ranges::find(pending_, names_.at(name), &Op::file) -
+                                        pending_.begin());
+    }
     /// Completes the pending write at `place` short: its last `missing` bytes do not happen.
     DiskDone complete_short(std::size_t place, std::uint64_t missing) {
         Op op = pending_.at(place);

@@ -8,7 +8,6 @@ namespace brokersim {
 void check_meaning(Findings& findings, const JsonValue& root, const Scenario& scenario) {
     Meaning m{findings, root, scenario};
     check_references(m);
-    check_disks(m);
     check_topics(m);
     check_workload(m);
     check_consumer_groups(m);

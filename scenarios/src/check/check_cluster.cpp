@@ -59,23 +59,6 @@ void check_segments(Meaning& m, const Distribution& size, const std::string& poi
 
 }  // namespace
 
-void check_disks(Meaning& m) {
-    auto const can_be = [](const Distribution& words, std::int64_t word) {
-        return words.kind() == Distribution::Kind::fixed
-                   ? words.smallest() == word
-                   : std::find(words.values().begin(), words.values().end(), word) !=
-                         words.values().end();
-    };
-    const ClusterSpec& cluster = m.scenario.cluster;
-    constexpr std::int64_t large = 1;
-    if (m.good({"/cluster/disk"}) && can_be(cluster.disk_sector, large) &&
-        can_be(cluster.disk_profile, static_cast<std::int64_t>(DiskProfile::nopsow))) {
-        m.error("/cluster/disk/sector", "SCN233",
-                "profile nopsow damages whole sectors, so sectors must be 512 bytes",
-                R"(write "sector": "512B", or leave nopsow out)");
-    }
-}
-
 void check_topics(Meaning& m) {
     if (!m.good({"/cluster/brokers"})) {
         return;

@@ -36,7 +36,6 @@ bool contains(const std::vector<std::string>& list, std::string_view word);
 // Warnings about keys without effect.
 void check_effects(Meaning& m);
 // Checks of the cluster, the workload and the broker settings.
-void check_disks(Meaning& m);
 void check_topics(Meaning& m);
 void check_workload(Meaning& m);
 void check_tuning(Meaning& m);

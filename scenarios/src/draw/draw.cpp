@@ -280,9 +280,6 @@ void draw_tuning(Draws& draws, const Scenario& scenario, RunConfig& run) {
     };
     // A preset sets the knobs of group commit, so a swarm does not change them.
     bool const preset = names("wal.group_preset");
-    if (preset || names("wal.group_window")) {
-        run.tuning.wal.group_early = false;  // the scenario relies on that window
-    }
     for (const KnobRow& row : knob_table()) {
         auto const named = std::find_if(tuning.knobs.begin(), tuning.knobs.end(),
                                         [&](const auto& knob) { return knob.name == row.key.key; });

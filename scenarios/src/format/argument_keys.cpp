@@ -144,11 +144,12 @@ constexpr Key<Element> argument_rows[] = {
         "file_error: operation that fails, and may take effect anyway; any: drawn")
         .of("any create rename remove resize directory_sync").or_else("any"),
     key<&Element::damage_at>("damage_at", word,
-        "bit_rot, sector_error: what is damaged; any: drawn, but never index or mark")
-        .of("any payload header segment hard_state snapshot length padding index mark")
+        "bit_rot, sector_error: what is damaged; anywhere: any range of any file; any: drawn, "
+        "and if the fault must take effect, only among the places that every start reads")
+        .of("any payload header segment hard_state snapshot length padding index mark anywhere")
         .or_else("any"),
     key<&Element::lost_at>("lost_at", word,
-        "lost_write: middle: a write that later frames prove; tail: the last write")
+        "lost_write: middle: any write of a log; tail: its last writes")
         .of("any middle tail").or_else("any"),
     key<Element>("action", word,
         "drill: what the operator does; group_admin: what the administrator does, from list to "

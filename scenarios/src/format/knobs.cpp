@@ -9,7 +9,6 @@
 namespace brokersim {
 namespace {
 
-using broker::Acks1;
 using broker::Duration;
 using broker::Tuning;
 
@@ -67,7 +66,6 @@ constexpr std::int64_t window_rare[] = {0, 20 * ms, 100 * ms};
 constexpr std::int64_t few_rare[] = {1, 2};
 constexpr std::int64_t one_rare[] = {1};
 constexpr std::int64_t zero_rare[] = {0};
-constexpr std::int64_t on_rare[] = {1};
 constexpr std::int64_t writes_rare[] = {1, 2, 8};
 constexpr std::int64_t syncs_rare[] = {2};
 constexpr std::int64_t interval_rare[] = {5 * ms, 2 * s};
@@ -81,7 +79,6 @@ constexpr std::int64_t transfer_rare[] = {15 * ms};
 constexpr std::int64_t stall_rare[] = {200 * ms};
 constexpr std::int64_t preferred_rare[] = {200 * ms, 2 * s};
 constexpr std::int64_t threshold_rare[] = {1, 10};
-constexpr std::int64_t ratio_rare[] = {0, 1};
 constexpr std::int64_t trailing_rare[] = {0, 5};
 constexpr std::int64_t chunk_rare[] = {64};
 constexpr std::int64_t buffer_rare[] = {0, 1 * kib, 16 * kib};
@@ -94,7 +91,7 @@ using enum ValueType;
 const KnobRow rows[] = {
     {key("wal.group_preset", word, 0, 5,
          "sets window, batches, bytes and queue of group commit together; tuning.swarm then varies "
-         "neither these nor wal.group_early",
+         "none of these",
          "immediate default medium high ultra incident"),
      set_preset,
      [](const Tuning&) { return std::int64_t{1}; },
@@ -105,12 +102,9 @@ const KnobRow rows[] = {
      },
      [](const Tuning& tuning) { return to_number(tuning.wal.segment_bytes); }, segment_rare},
     {key("wal.group_window", duration, 0, 10 * s,
-         "a group of frames is written this long after its first frame"),
+         "longest time that a group of frames waits for more; an idle disk writes it as soon as it "
+         "has as many batches as the one before"),
      BROKERSIM_KNOB(wal.group_window), window_rare},
-    {key("wal.group_early", boolean, 0, 1,
-         "an idle disk writes a group before its window ends if it has as many batches as the one "
-         "before; off by default if the scenario sets wal.group_window or wal.group_preset"),
-     BROKERSIM_KNOB(wal.group_early), zero_rare},
     {key("wal.group_max_batches", integer, 1, 1'000'000,
          "a group is also written when it has this many batches"),
      BROKERSIM_KNOB(wal.group_max_batches), few_rare},
@@ -126,26 +120,6 @@ const KnobRow rows[] = {
      BROKERSIM_KNOB(wal.max_inflight_syncs), syncs_rare},
     {key("wal.preallocate", boolean, 0, 1, "allocate the whole segment file before it is used"),
      BROKERSIM_KNOB(wal.preallocate), zero_rare},
-    {key("wal.recycle", boolean, 0, 1,
-         "reuse the file of an old segment for the next one, unless that has a file already; needs "
-         "wal.preallocate"),
-     BROKERSIM_KNOB(wal.recycle), on_rare},
-    {key("wal.frontier_slot", word, 0, 1,
-         "sync: store the synced position of the log beside term and vote before any reply is "
-         "sent, so that recovery can tell bit rot in the last group from a torn tail",
-         "off sync"),
-     BROKERSIM_KNOB(wal.frontier_slot), on_rare},
-    {key("wal.track_newest_segment", boolean, 0, 1,
-         "store the id and size of each new segment beside term and vote, so that recovery notices "
-         "if the newest one is missing or cut"),
-     BROKERSIM_KNOB(wal.track_newest_segment), zero_rare},
-    {key("wal.mirror_hard_state", boolean, 0, 1,
-         "store term and vote twice, so that damage to one copy loses no vote"),
-     BROKERSIM_KNOB(wal.mirror_hard_state), zero_rare},
-    {key("wal.pad_groups", boolean, 0, 1,
-         "pad each group of frames to a multiple of 512 bytes, so that no two groups share a "
-         "sector of that size"),
-     BROKERSIM_KNOB(wal.pad_groups), on_rare},
     {key("wal.index_bytes", size, 1, gib,
          "a segment with at least this many bytes gets an index, so that a later start need not "
          "read it"),
@@ -172,16 +146,9 @@ const KnobRow rows[] = {
     {key("raft.max_uncommitted_bytes", size, 1, gib,
          "maximum uncommitted bytes of one partition; above it, produce requests wait"),
      BROKERSIM_KNOB(raft.max_uncommitted_bytes), one_rare},
-    {key("raft.commit_before_own_sync", boolean, 0, 1,
-         "a leader may commit an entry that a quorum of followers has synced and its own disk has "
-         "not"),
-     BROKERSIM_KNOB(raft.commit_before_own_sync), on_rare},
     {key("raft.max_inflight_bytes", size, 1, gib,
          "the leader sends a follower no further append while this much payload is in flight"),
      BROKERSIM_KNOB(raft.max_inflight_bytes), one_rare},
-    {key("raft.read_index", boolean, 0, 1,
-         "ListOffsets waits until a quorum confirms that the leader still leads"),
-     BROKERSIM_KNOB(raft.read_index), on_rare},
     {key("raft.transfer_timeout", duration, 1 * ms, 600 * s,
          "time after which a leadership transfer is abandoned"),
      BROKERSIM_KNOB(raft.transfer_timeout), transfer_rare},
@@ -192,10 +159,6 @@ const KnobRow rows[] = {
     {key("raft.snapshot_threshold", integer, 1, 1'000'000,
          "number of deletable entries at which a snapshot replaces them"),
      BROKERSIM_KNOB(raft.snapshot_threshold), threshold_rare},
-    {key("raft.snapshot_ratio", integer, 0, 1'000,
-         "a snapshot waits until the deleted records take this many times the bytes of the last "
-         "one"),
-     BROKERSIM_KNOB(raft.snapshot_ratio), ratio_rare},
     {key("raft.trailing", integer, 0, 1'000'000,
          "entries kept in the log although their records are deleted"),
      BROKERSIM_KNOB(raft.trailing), trailing_rare},
@@ -208,9 +171,6 @@ const KnobRow rows[] = {
     {key("partition.retention_time", duration, 0, 31'536'000 * s,
          "for topics without their own value: delete records older than this; 0: no limit"),
      BROKERSIM_KNOB(broker.retention_time), age_rare},
-    {key("partition.count_records", boolean, 0, 1,
-         "offsets count records; 0: control entries take an offset, too, as in the first release"),
-     BROKERSIM_KNOB(broker.count_records), zero_rare},
     {key("broker.request_timeout", duration, 1 * ms, 3'600 * s,
          "upper limit for the timeout of a produce request"),
      BROKERSIM_KNOB(broker.request_timeout), request_rare},
@@ -243,8 +203,6 @@ const KnobRow rows[] = {
          "memory that the replicas of a broker share equally; each needs 96 KiB, and keeps its "
          "newest entries in the rest of its share"),
      BROKERSIM_KNOB(broker.shared_memory_bytes), shared_rare},
-    {key("broker.acks1", word, 0, 1, "what acks=1 waits for", "written synced"),
-     BROKERSIM_KNOB(broker.acks1), on_rare},
     {key("partition.producer_expiry", duration, 1 * ms, 31'536'000 * s,
          "time after which the state of an idle producer expires"),
      BROKERSIM_KNOB(broker.producer_expiry), expiry_rare},
@@ -302,6 +260,28 @@ const KnobRow rows[] = {
 
 std::span<const KnobRow> knob_table() {
     return rows;
+}
+
+std::optional<std::string_view> deleted_knob(std::string_view name) {
+    constexpr std::pair<std::string_view, std::string_view> deleted[] = {
+        {"wal.group_early", "an idle disk always writes a group as soon as it is complete"},
+        {"wal.recycle", "each segment is a new file"},
+        {"wal.frontier_slot", "the log always records its synced end"},
+        {"wal.track_newest_segment", "the log always records its synced end"},
+        {"wal.mirror_hard_state", "term and vote always have three copies"},
+        {"wal.pad_groups", "groups are never padded"},
+        {"raft.commit_before_own_sync", "a leader commits only what it has stored"},
+        {"raft.read_index", "ListOffsets always waits until a quorum confirms the leader"},
+        {"raft.snapshot_ratio", "a snapshot always waits until it frees twice its size"},
+        {"partition.count_records", "offsets always count records"},
+        {"broker.acks1", "acks=1 always waits for the write"},
+    };
+    for (const auto& [knob, instead] : deleted) {
+        if (knob == name) {
+            return instead;
+        }
+    }
+    return std::nullopt;
 }
 
 const KnobRow* find_knob(std::string_view name) {

@@ -5,6 +5,7 @@
 #include "scenarios/src/format/keys.h"
 
 #include <cstdint>
+#include <optional>
 #include <span>
 #include <string_view>
 
@@ -20,5 +21,9 @@ struct KnobRow {
 /// In the order in which they are applied: a preset comes before the knobs it sets.
 std::span<const KnobRow> knob_table();
 const KnobRow* find_knob(std::string_view name);
+/// The warning for a deleted knob. Its position is that of the key.
+inline constexpr const char* deleted_knob_code = "SCN114";
+/// For a knob that a release had and stored files may set: what the broker does instead.
+std::optional<std::string_view> deleted_knob(std::string_view name);
 
 }  // namespace brokersim

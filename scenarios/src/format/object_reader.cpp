@@ -3,6 +3,7 @@
 #include "scenarios/src/format/object_reader.h"
 
 #include "broker_core/base/check.h"
+#include "scenarios/src/format/knobs.h"
 #include "scenarios/src/syntax/suggest.h"
 
 #include <fmt/format.h>
@@ -66,7 +67,15 @@ ObjectReader::ObjectReader(Findings& findings, const JsonValue* value, std::stri
 
 void ObjectReader::check_keys(const std::vector<std::string_view>& not_required) {
     for (const JsonMember& member : value_->members) {
-        if (find_key(place_, member.key) == nullptr) {
+        if (find_key(place_, member.key) != nullptr) {
+            continue;
+        }
+        if (auto const instead = place_ == "tuning" ? deleted_knob(member.key) : std::nullopt) {
+            findings_->warn(
+                member.key_span, pointer_to(pointer_, member.key), deleted_knob_code,
+                fmt::format("the knob {} no longer exists: {}", quote_json(member.key), *instead),
+                "remove it; outside a matrix, `brokersim scenario check --fix` does");
+        } else {
             report_unknown(member);
         }
     }

@@ -82,6 +82,9 @@ constexpr std::array table = {
             "Only events of the run phase trigger a step; the first election precedes it.", "", ""},
     CodeRow{"SCN113", "void runs that the scenario does not expect",
             "A void run proves nothing. `preview` gives the reason of one.", "", ""},
+    CodeRow{"SCN114", "a knob that no longer exists",
+            "The scenario runs without it, and `scenario check --fix` removes the key.",
+            R"("tuning": {"wal.recycle": true})", R"("tuning": {})"},
     CodeRow{"SCN201", "replication_factor above the smallest number of brokers",
             "Checked over every value that can be drawn.",
             R"("cluster": {"brokers": 1, "topics": [{"name": "t", "replication_factor": 3}]})",
@@ -172,11 +175,6 @@ constexpr std::array table = {
             R"("faults": {"script": [{"id": "a", "at": "1s", "do": "shutdown", "target": "n1"}]})"},
     CodeRow{"SCN232", "a fault that can never happen", "", R"("drop": {"probability": 0})",
             R"("drop": {"probability": 0.01})"},
-    CodeRow{"SCN233", "sectors of 4 KiB on a disk whose torn sectors are garbage",
-            "The log pads each group to 512 bytes (wal.pad_groups), so that a torn sector damages "
-            "no other group. Larger sectors would damage acknowledged data.",
-            R"("disk": {"profile": "nopsow", "sector": "4KiB"})",
-            R"("disk": {"profile": "strict", "sector": "4KiB"})"},
     CodeRow{"SCN234", "a consumer group that is unknown, or that some run lacks",
             "workload.group names the first group; further ones get -2, -3 and so on. A fault, "
             "target or event of a group needs a member in every run.",

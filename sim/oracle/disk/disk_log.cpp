@@ -69,10 +69,8 @@ void DiskLog::unlink_segment(SegmentId id, bool durably) {
     auto const place = static_cast<std::size_t>(at - files_.segments.begin());
     // What a base makes superfluous may go: the fold has it already.
     bool const has_base = files_.newest_base(durably) != nullptr;
-    if (!has_base) {
-        files_.pass_over(durably);  // a later one holds all that it had
-    }
     if (!has_base || place >= (durably ? durable_ : written_).segment) {
+        files_.pass_over(durably);  // a later one holds all that it had, or it was the newest
         refold();
     }
     // Removed in the page cache and on media, and passed by both folds: nothing looks at it again.
@@ -121,7 +119,6 @@ void DiskLog::lose_power() {
     files_.forget_chains();
     files_.bases.clear();
     files_.synced = wal::SyncedEnd{};
-    files_.newest = wal::NewestSegment{};
     written_.restart_at(0);
     durable_.restart_at(0);
 }

@@ -42,10 +42,9 @@ struct BaseFile {
 
 /// durably: as a power loss would leave them; else as a crash of the process would.
 struct ReplicaFiles {
-    broker::Fifo<Segment> segments;     // ascending by id
-    std::vector<BaseFile> bases;        // ascending by index
-    broker::wal::SyncedEnd synced;      // the later one that the two slots of the hard state tell
-    broker::wal::NewestSegment newest;  // the same
+    broker::Fifo<Segment> segments;  // ascending by id
+    std::vector<BaseFile> bases;     // ascending by index
+    broker::wal::SyncedEnd synced;   // by the durable hard state
 
     /// Adds a segment in its place by id, instead of a former one with that id. Returns the place.
     std::size_t insert(Segment fresh);

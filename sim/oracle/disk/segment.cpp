@@ -35,7 +35,6 @@ Frame frame_of(const wal::FrameHeader& header, ByteSpan bytes, std::uint64_t off
             .frontier = header.frontier,
             .payload_hash = content_hash(bytes.subspan(wal::frame_header_bytes, header.length)),
             .header_crc = header.header_crc,
-            .padding = static_cast<std::uint16_t>(end - offset - wal::frame_bytes(header.length)),
             .truncate = (header.flags & wal::frame_truncate) != 0,
             .control = (header.flags & wal::frame_control) != 0,
             .durable = durable};
@@ -57,7 +56,7 @@ std::uint64_t Segment::known_at(std::uint64_t offset, bool durable) const {
     }
     const Frame& before = *std::prev(behind);
     // A log writes nothing but the same bytes where a frame stands: after a full disk, once more.
-    bool const known = before.padded_from() <= offset || !durable || before.durable;
+    bool const known = !durable || before.durable;
     return known && offset < before.end ? before.end - offset : 0;
 }
 
@@ -102,7 +101,7 @@ std::uint64_t Segment::parse(std::uint64_t offset, ByteSpan data, bool durable) 
         }
         bool const is_known = place != frames.end() && place->offset == start;
         // A sync reports the bytes of a write again, whose checksums were verified then.
-        if (durable && is_known && place->padded_from() - start <= rest.size() &&
+        if (durable && is_known && place->end - start <= rest.size() &&
             broker::load_le<std::uint32_t>(rest.data()) == place->header_crc) {
             place->durable = true;
             at = place->end;

@@ -23,12 +23,9 @@ struct Frame {
     broker::WalPosition frontier;
     std::uint64_t payload_hash = 0;
     std::uint32_t header_crc = 0;
-    std::uint16_t padding = 0;  // bytes before `end`
     bool truncate : 1 = false;
     bool control : 1 = false;
     bool durable : 1 = false;
-
-    [[nodiscard]] std::uint64_t padded_from() const { return end - padding; }
 };
 
 struct Segment {
@@ -64,8 +61,8 @@ struct Segment {
     void spill(SpillFile& file) const { frames_.spill(file); }
 
 private:
-    /// How many bytes from `offset` on, inside the header or a frame, bring nothing new: padding,
-    /// or what was written or made durable before.
+    /// How many bytes from `offset` on, inside the header or a frame, bring nothing new: they were
+    /// written or made durable before.
     [[nodiscard]] std::uint64_t known_at(std::uint64_t offset, bool durable) const;
 
     Spillable<Frame> frames_;

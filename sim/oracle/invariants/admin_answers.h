@@ -55,7 +55,11 @@ public:
     }
 
     void on(const AdminRequestRead& e) {
-        const AdminCall& call = calls_[std::exchange(reading_, std::nullopt).value().call];
+        Reading read = std::exchange(reading_, std::nullopt).value();
+        const AdminCall& call = calls_[read.call];
+        if (call.move) {
+            moves_.insert_or_assign(std::pair{read.node, read.call}, std::move(read.parts));
+        }
         require("R31.served",
                 e.connection.closed_by_broker || e.broker == nullptr ||
                     call.reaction != Reaction::close,
@@ -70,11 +74,17 @@ public:
         auto const frame = broker::protocol::decode_response_frame(e.payload);
         auto const parts = frame ? parts_of(call.api, call.version, frame->body) : std::nullopt;
         bool const is_at_once = reading_ && reading_->call == e.request.call;
-        if (require("R31.served", call.reaction != Reaction::close, e.node, "answers {}",
-                    call.text) &&
-            require("R31.answer", parts && (is_at_once || e.request.may_wait), e.node,
-                    "answers {} {}", call.text, parts ? "late, without a reason" : "unreadably") &&
-            call.reaction == Reaction::answer) {
+        // The acceptance of a move may wait for the disk.
+        auto const move = moves_.find({e.node, e.request.call});
+        if (!is_at_once && move != moves_.end() && parts && parts->size() == 1 &&
+            parts->front().error == KafkaError::none) {
+            compare(e, move->second, *parts);
+        } else if (require("R31.served", call.reaction != Reaction::close, e.node, "answers {}",
+                           call.text) &&
+                   require("R31.answer", parts && (is_at_once || e.request.may_wait), e.node,
+                           "answers {} {}", call.text,
+                           parts ? "late, without a reason" : "unreadably") &&
+                   call.reaction == Reaction::answer) {
             bool const is_by_view = is_at_once && (call.move || !call.lists.empty());
             compare(e, is_by_view ? reading_.value().parts : call.parts, parts.value());
         }
@@ -190,6 +200,8 @@ private:
 
     const std::deque<AdminCall>& calls_;  // by RequestTag::call
     std::optional<Reading> reading_;
+    /// By node and call: what the broker had to answer when it read the move.
+    std::map<std::pair<std::uint32_t, std::uint32_t>, std::vector<ExpectedPart>> moves_;
 };
 
 }  // namespace brokersim

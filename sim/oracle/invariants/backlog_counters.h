@@ -49,7 +49,7 @@ public:
         }
         backlog.entries = entries;
         if (e.log().bytes_between(e.log()[log.start()].end_offset, log.start() + entries) >=
-            log.snapshot_bytes().size() * tuning_.raft.snapshot_ratio) {
+            2 * log.snapshot_bytes().size()) {  // a snapshot need not cost more than it frees
             charge(budgets::backlog_doublings, ++backlog.doublings, e);
         }
     }

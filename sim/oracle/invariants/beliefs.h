@@ -75,11 +75,9 @@ private:
             return peer != nullptr ? peer->progress.match() >= next
                                    : voter.id.value() == e.node && has_own;
         };
-        require("R20",
-                (!has_own && !tuning_.raft.commit_before_own_sync) ||
-                    !has_quorum(e.raft().configuration(), has),
-                e.about(next), "leads {} in term {} with commit index {}; a quorum has matched {}",
-                e.model.name, e.raft().term(), e.raft().commit(), next);
+        require("R20", !has_own || !has_quorum(e.raft().configuration(), has), e.about(next),
+                "leads {} in term {} with commit index {}; a quorum has matched {}", e.model.name,
+                e.raft().term(), e.raft().commit(), next);
     }
 
     /// A leader that a change removes leads until that change is permanent (thesis 4.2.2).

@@ -47,6 +47,7 @@ public:
         Leaving now{.term = e.raft().term(), .all_could_lead = !transfer};
         for (const broker::raft::Peer& peer : e.leader().peers()) {
             now.has_ready_target |= transfer && peer.member == transfer->to &&
+                                    peer.contact.confirmed_round >= transfer->round &&
                                     peer.progress.match() == e.raft().log().last_index();
             now.all_could_lead &= !e.raft().configuration().is_voter(peer.member) ||
                                   (peer.contact.may_lead && peer.contact.heard_lately());

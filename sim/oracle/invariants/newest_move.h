@@ -1,13 +1,13 @@
 // NewestMove: of the reassignments of a partition that brokers have accepted, the newest one wins.
 // Checks R30.
 //
-// Requests live only in the brokers' memory, and clocks differ, so the promise has limits:
+// Brokers may be cut off, and clocks differ, so the promise has limits:
 //
 // - A request is newer than every request that its broker knew when it accepted it, whatever the
 //   clocks say. Of two requests that were accepted unaware of each other, the wall clocks decide.
-// - A broker knows a request for 8 election timeouts after it has accepted or last heard of it, and
-//   a leader for as long as the move is due. A restart forgets it. An older request that another
-//   broker still repeats may then win.
+// - A broker certainly acts on a request for 8 election timeouts after it has accepted or first
+//   heard of it, and a leader for as long as the move is due. A drill checks restarts
+//   (sim/drills/restart.cpp).
 // - A request has no effect if its broker knew outdated voters, unless the request before it has
 //   replaced those.
 //
@@ -35,6 +35,9 @@ public:
             asked_->to.empty()) {
             asked_->to = e.broker.placement_of(asked_->partition, e.now).voters;
         }
+        if (asked_) {
+            wish_before_ = wish_of(e.broker, asked_->partition);
+        }
     }
 
     void on(const StepBegan& /*e*/) { step_ = {}; }
@@ -52,6 +55,14 @@ public:
         if (const auto* const change =
                 order == nullptr ? nullptr : std::get_if<broker::ChangeMembers>(&order->what)) {
             ordered_.emplace(order->partition, ids_of(change->voters));
+        }
+        // The answer waits for the disk, but the request acts at once.
+        if (asked_ && std::holds_alternative<broker::RequestReceived>(e.cause)) {
+            Notice const wish = wish_of(e.broker, asked_->partition);
+            if (wish != wish_before_ && wish.to == asked_->to) {
+                accept(*asked_);
+            }
+            asked_.reset();
         }
         const auto* const datagram = std::get_if<broker::DatagramReceived>(&e.cause);
         if (datagram == nullptr || e.began_in != broker::NodeState::running ||
@@ -76,9 +87,11 @@ public:
         const AdminCall& call = calls_[e.request.call];
         auto const frame = broker::protocol::decode_response_frame(e.payload);
         auto const parts = frame ? parts_of(call.api, call.version, frame->body) : std::nullopt;
-        if (asked_ && parts && parts->size() == 1 &&
+        if (parts && parts->size() == 1 && !call.move->to.empty() && topics_.brokers() > 1 &&
             parts->front().error == broker::protocol::KafkaError::none) {
-            accept(*asked_);
+            require("R30.unsent", was_asked(call.move->partition, call.move->to), e.node,
+                    "accepts to move {} to {}, and tells no other broker",
+                    model_[call.move->partition].name, brokers_text(call.move->to));
         }
     }
 
@@ -142,7 +155,12 @@ public:
         }
     }
 
-    void on(const ProcessEnded& e) { known_.reset(e.node); }
+    void on(const ProcessEnded& e) {
+        for (const PartitionModel& partition : model_.partitions) {
+            Known& known = known_.at(e.node, partition.id);
+            known = Known{.highest = known.highest};  // its disk may have that one
+        }
+    }
 
 private:
     using Notice = broker::Reassignment;
@@ -171,6 +189,12 @@ private:
         std::vector<std::pair<PartitionId, Voters>> before;  // of news: the target that it replaced
     };
 
+    static Notice wish_of(const broker::Node& node, PartitionId partition) {
+        const broker::NewestWishes& wishes = node.wishes().first;
+        auto const found = wishes.find(partition);
+        return found == wishes.end() ? Notice{} : found->second.wish;
+    }
+
     [[nodiscard]] bool knows(const Known& known) const { return step_.now < known.until; }
 
     static std::optional<std::size_t> request_of(const std::vector<Request>& requests,
@@ -189,12 +213,12 @@ private:
 
     void learn(std::uint32_t node, const Notice& notice) {
         Known& known = known_.at(node, notice.partition);
-        if (!knows(known) || known.newest != notice) {
+        if (known.highest != notice) {
             step_.before.emplace_back(notice.partition, knows(known) ? known.newest.to : Voters{});
             known.is_due = false;
+            known.until = step_.now + lifetime_;
         }
         known.newest = notice;
-        known.until = step_.now + lifetime_;
         if (!known.highest || notice.is_newer_than(*known.highest)) {
             known.highest = notice;
         }
@@ -254,9 +278,10 @@ private:
 
     const std::deque<AdminCall>& calls_;                     // by RequestTag::call
     Duration lifetime_ = tuning_.raft.election_timeout * 8;  // the manual's 8 s
-    std::optional<Move> asked_;                              // by the last request
-    std::map<PartitionId, std::vector<Request>> requests_;   // in the order of acceptance
-    std::set<std::pair<PartitionId, Voters>> ordered_;       // changes that bypass the protocol
+    Notice wish_before_;         // at the broker of the last request, when that arrived
+    std::optional<Move> asked_;  // by the last request
+    std::map<PartitionId, std::vector<Request>> requests_;  // in the order of acceptance
+    std::set<std::pair<PartitionId, Voters>> ordered_;      // changes that bypass the protocol
     PerReplica<Known> known_{topics_};
     Step step_;
 };

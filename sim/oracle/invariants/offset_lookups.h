@@ -85,12 +85,11 @@ private:
     };
 
     /// The lowest commit index by which the leader may answer. It has committed in its own term,
-    /// and knows what clients had been told before the request, unless a later leader told them.
+    /// and knows what clients had been told before the request.
     [[nodiscard]] LogIndex first_commit(const PartAnswered& e, LogIndex commit) const {
         std::int64_t least = 0;
         for (Told const told : {e.shown(), e.acknowledged()}) {
-            bool const is_known = tuning_.raft.read_index || e.since() >= told.epoch;
-            least = std::max(least, is_known ? told.offset : 0);
+            least = std::max(least, told.offset);
         }
         return std::max({LogIndex{1}, std::min(e.request.arrival_commit, commit),
                          e.model.committed.first_since(Term{static_cast<std::uint64_t>(e.since())}),

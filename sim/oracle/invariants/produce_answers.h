@@ -44,12 +44,9 @@ private:
                      offset, e.model.name)) {
             return;
         }
-        bool const needs_sync = tuning_.broker.acks1 == broker::Acks1::synced;
-        require("R16",
-                needs_sync ? disks_.durable_log(e.node, e.model.id).holds(index, entry.chain)
-                           : disks_.was_written(e.node, e.model.id, index, entry.chain),
-                e.node, "acknowledged offset {} of {} (acks=1) before its {} completed", offset,
-                e.model.name, needs_sync ? "sync" : "write");
+        require("R16", disks_.was_written(e.node, e.model.id, index, entry.chain), e.node,
+                "acknowledged offset {} of {} (acks=1) before its write completed", offset,
+                e.model.name);
     }
 
     void check_ack_all(const PartAnswered& e, std::int64_t offset) {

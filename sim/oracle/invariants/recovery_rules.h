@@ -36,16 +36,27 @@ public:
                 const ReplicaFiles& files = disks_.files(e.node, partition.id);
                 found.damaged = true;
                 found.owed = end_at(written, owed_end(files, written.last_index(), e.damage));
-                // Nothing says that the last group was ever whole, so damage there looks torn.
-                bool const looks_torn =
-                    std::max(found.unless_reported.index, written.last_index()) <=
-                    found.owed.index + unproven_frames(files, e.damage).size();
-                if (looks_torn && found.owed.index < found.unless_reported.index) {
-                    found.unless_reported = found.owed;
+                // Damage may silently take only what the node has never counted as synced, unless a
+                // lying sync has lost the record of that.
+                LogIndex const counted = model_.losses.disk(e.node).lost_synced_data
+                                             ? LogIndex{}
+                                             : counted_.at(e.node, partition.id);
+                LogIndex const due =
+                    std::max(counted, owed_end(files, written.last_index(), e.misread));
+                if (due < found.unless_reported.index) {
+                    found.unless_reported = end_at(written, due);
                 }
             }
         }
     }
+
+    /// A leader's snapshot has only entries that were committed without this node, so it vouches
+    /// for nothing.
+    void on(const ReplicaStepped& e) {
+        LogIndex const synced = e.replica.wal().progress().flushed();
+        counted_[e] = synced == installed_[e] ? LogIndex{} : synced;
+    }
+    void on(const Installing& e) { installed_[e] = e.raft().log().start(); }
 
     /// The disk alone cannot tell: a recovery that cuts too much writes down that the log ends
     /// there.
@@ -139,6 +150,8 @@ private:
     }
 
     PerReplica<Found> found_{topics_};
+    PerReplica<LogIndex> installed_{topics_};
+    PerReplica<LogIndex> counted_{topics_};  // as synced, by the last process that served
     std::vector<End> synced_{model_.partitions.size()};  // during a power loss
 };
 

@@ -17,9 +17,8 @@ public:
         std::int64_t const end = e.model.committed.last().end_offset;
         require("B6.commit", watermark <= end, e.node,
                 "showed watermark {} of {}; committed is only {}", watermark, e.model.name, end);
-        // With a read index, the node has proved since the request that no other node leads.
-        bool const is_proven =
-            tuning_.raft.read_index && e.request.kind == RequestKind::list_offsets;
+        // A look-up must not be outdated, so the node has to prove that no other node leads.
+        bool const is_proven = e.request.kind == RequestKind::list_offsets;
         if (check_floor("B6.fell", e, is_proven, "watermark", watermark, e.shown(), "shown")) {
             check_floor("B6.stale", e, is_proven, "watermark", watermark, e.acknowledged(),
                         "acknowledged");

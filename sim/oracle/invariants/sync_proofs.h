@@ -1,10 +1,8 @@
 // SyncProofs: a log records how far it is synced. Checks R24.unproven.
 //
-// A recovery tells damage from a torn tail only by these records (disk/proven_frames.h), and damage
-// faults spare the frames that lack one. So a log that records nothing would pass all other rules.
-// Each frame must prove the frames that were synced when it was appended; with wal.frontier_slot,
-// the hard state must prove each synced frame; with wal.track_newest_segment, it must name each
-// segment that has received one. The rule samples one frame in sixteen.
+// A recovery tells damage from a torn tail only by these records, and damage that reveals a missing
+// one is rare. So each frame must prove the frames that were synced when it was appended, and the
+// hard state each frame that counts as synced. The rule samples one frame in sixteen.
 #pragma once
 
 #include "sim/oracle/invariants/checker.h"
@@ -23,7 +21,7 @@ public:
         if (e.fact.kind != broker::FactKind::appended) {
             sample = {};
         } else if (e.fact.last.value() % 16 == 0 && synced >= sample.appended) {
-            check(e, std::exchange(sample, {e.fact.last, synced}));
+            check(e, std::exchange(sample, {e.fact.last, synced}), synced);
         }
     }
 
@@ -43,7 +41,7 @@ private:
         return nullptr;
     }
 
-    void check(const AtPartition& e, const Sample& sample) {
+    void check(const AtPartition& e, const Sample& sample, LogIndex synced) {
         const ReplicaFiles& files = disks_.files(e.node, e.model.id);
         auto const newest = std::find_if(files.segments.rbegin(), files.segments.rend(),
                                          [](const Segment& each) { return each.usable(true); });
@@ -63,16 +61,9 @@ private:
             }
         };
         demand("a later frame", appended->frontier, frame_of(*newest, sample.synced));
-        if (tuning_.wal.frontier_slot) {
-            demand("its hard state", files.synced.end, appended);
-        }
-        if (tuning_.wal.track_newest_segment) {
-            std::uint64_t const size =
-                tuning_.wal.preallocate ? files.newest.size_bytes : appended->end;
-            bool const is_named = files.newest.id == newest->header.segment;
-            demand("the newest segment in its hard state",
-                   newest->header.base + (is_named ? size : 0), appended);
-        }
+        bool const is_named = files.synced.segment == newest->header.segment;
+        demand("its hard state", is_named ? files.synced.end : broker::WalPosition{},
+               frame_of(*newest, synced));
     }
 
     PerReplica<Sample> samples_{topics_};

@@ -59,10 +59,10 @@ TEST_CASE("admission: a request for many partitions waits until each has room", 
     bench.produce(batch, -1, 1, "many", 2);
     bench.request(1, 2, wide, 7);
     bench.produce(batch, -1, 2, "many", 7);  // takes room that the waiting request had found
-    for (std::size_t const answered : {1U, 2U}) {
+    for (auto const& [index, answered] : {std::pair{2U, 1U}, std::pair{7U, 2U}}) {
         CHECK_FALSE(bench.reads(2));
         bench.complete(1, Kind::write);
-        bench.complete(1, Kind::sync);
+        bench.complete_sync(1, PartitionId{2 + index});
         CHECK(bench.answers() == answered);
     }
 

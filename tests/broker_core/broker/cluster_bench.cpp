@@ -92,6 +92,14 @@ void ClusterBench::complete(std::uint32_t number, Kind kind, DiskOutcome outcome
     step(number, disk(number).complete(kind, outcome));
 }
 
+void ClusterBench::complete_sync(std::uint32_t number, PartitionId partition) {
+    complete(number, Kind::sync);
+    while (!node(number).replica(partition)->wal().hard_state().idle()) {
+        std::size_t const place = disk(number).position_of(wal::hard_state_name(partition));
+        step(number, disk(number).complete_at(place));
+    }
+}
+
 void ClusterBench::complete_disk(std::uint32_t number) {
     while (!disk(number).pending().empty() && !node(number).over()) {
         step(number, disk(number).complete_at(0));

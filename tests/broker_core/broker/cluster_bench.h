@@ -92,6 +92,8 @@ public:
     /// Completes the earliest pending operation of this kind.
     void complete(std::uint32_t number, Kind kind, DiskOutcome outcome = DiskOutcome::ok);
     void complete_disk(std::uint32_t number);
+    /// Completes the earliest sync of a segment, and the record of its end in the hard state.
+    void complete_sync(std::uint32_t number, PartitionId partition = orders);
     /// Whether the node takes requests from the connection.
     [[nodiscard]] bool reads(std::uint64_t connection, std::uint32_t number = 1) {
         return !machine(number).network.not_read.contains(ConnectionId{connection});

@@ -57,7 +57,6 @@ TEST_CASE("compaction: a large snapshot waits for as many deleted bytes", "[brok
     Tuning tuning = test::immediate_groups();
     tuning.raft.snapshot_threshold = 1;
     tuning.raft.trailing = 0;
-    tuning.raft.snapshot_ratio = 2;
     ClusterBench bench{1, tuning};
     bench.elect(1);
     const raft::Log& log = bench.replica().raft().log();
@@ -71,7 +70,7 @@ TEST_CASE("compaction: a large snapshot waits for as many deleted bytes", "[brok
     }
     delete_all();
     LogIndex const first = log.start();
-    std::size_t const wanted = 2 * log.snapshot_bytes().size();
+    std::size_t const wanted = 2 * log.snapshot().state.size();
     REQUIRE(first > LogIndex{});
 
     Bytes const batch = batch_of(1);
@@ -89,7 +88,6 @@ TEST_CASE("compaction: control entries do not change the count of deleted bytes"
     Tuning tuning = test::immediate_groups();
     tuning.raft.snapshot_threshold = 1;
     tuning.raft.trailing = 2;
-    tuning.raft.snapshot_ratio = 0;
     ClusterBench bench{1, tuning};
     bench.elect(1);
     const raft::Log& log = bench.replica().raft().log();
@@ -110,7 +108,6 @@ TEST_CASE("compaction: a snapshot that falls short of the log start is followed 
     Tuning tuning = test::immediate_groups();
     tuning.raft.snapshot_threshold = 1;
     tuning.raft.trailing = 0;
-    tuning.raft.snapshot_ratio = 2;
     ClusterBench bench{3, tuning};
     bench.elect(1);
     // The disk of the third broker is behind when it learns of the deletions.

@@ -1,4 +1,4 @@
-// Offsets count records: in new logs from 0 on, in logs of the first release once all members can.
+// Offsets count records: in new logs from 0 on, in logs of the first release from the next term on.
 #include "broker_core/broker/partition_state.h"
 #include "tests/broker_core/broker/cluster_bench.h"
 
@@ -9,25 +9,36 @@ using Offsets = std::vector<std::int64_t>;
 
 namespace {
 
-/// Three brokers whose log has the record 1 behind a no-op that took offset 0, as in the first
-/// release.
+/// Brokers whose log has the record 1 behind a no-op that took offset 0, as in the first release.
 struct OldCluster : ClusterBench {
-    explicit OldCluster(Tuning old = test::immediate_groups()) : ClusterBench{3, as_released(old)} {
-        elect(1);
-        settle();
-        send(1);
+    explicit OldCluster(std::uint32_t brokers, const Tuning& tuning = test::immediate_groups())
+        : ClusterBench{brokers, tuning} {
+        Bytes batch = batch_of(1);
+        store_be(batch.data(), std::int64_t{1});
+        for (std::uint32_t number = 1; number <= brokers; ++number) {
+            wal::DiskIdentity const identity{ClusterId{9}, BrokerId{number}, DiskUuid{number}};
+            kill(number);
+            write_log(identity, disk(number), batch);
+            boot(number);
+        }
     }
 
-    static Tuning as_released(Tuning tuning) {
-        tuning.broker.count_records = false;
-        return tuning;
-    }
-    /// The broker returns with a version that can count records.
-    void upgrade(std::uint32_t number) {
-        kill(number);
-        tuning().broker.count_records = true;
-        boot(number);
-        advance(50_ms);
+    static void write_log(const wal::DiskIdentity& identity, test::ScriptedDisk& disk,
+                          const Bytes& batch) {
+        OpIds ops;
+        Probes probes;
+        wal::Wal log{WalTuning{}, identity, test::orders, disk, ops, probes};
+        auto const settle = [&] {
+            while (!disk.pending().empty()) {
+                log.on_disk_done(Time{}, disk.complete_at(0));
+            }
+        };
+        REQUIRE(log.boot().has_value());
+        settle();
+        log.store(HardState{Term{5}, BrokerId{1}});
+        log.append(Time{}, LogIndex{1}, Term{5}, true, Bytes{});
+        log.append(Time{}, LogIndex{2}, Term{5}, false, batch);
+        log.flush();
         settle();
     }
     void send(std::int64_t expected) {
@@ -68,7 +79,6 @@ TEST_CASE("count records: elections take no offset, and the last offset is a rec
     CHECK(all.watermark == 3);
     bench.fetch(Offset{2});
     CHECK(bench.take_fetched().offsets == Offsets{2});
-    CHECK(bench.probe(Probe::offsets_changed) == 0);
 }
 
 TEST_CASE("count records: a new log begins at 0 although a member is silent", "[broker]") {
@@ -78,76 +88,29 @@ TEST_CASE("count records: a new log begins at 0 although a member is silent", "[
     bench.settle();
 
     bench.produce(batch_of(1));
-    raft::Received received;
-    REQUIRE(bench.datagrams(1) > 0);
-    ByteSpan const append = bench.in_flight(1).front().second;
-    REQUIRE(raft::decode(append.subspan(datagram_header_bytes), received));
-    CHECK(received.message.needs_counting);  // in case the silent one runs the first release
     bench.settle();
 
     CHECK(bench.take_produced().offset == 0);
 }
 
-TEST_CASE("count records: a new log does not count them while a member says that it cannot",
+TEST_CASE("count records: an old log keeps its offsets, and changes with the next term",
           "[broker]") {
-    ClusterBench bench{3};
-    bench.kill(3);
-    bench.tuning().broker.count_records = false;
-    bench.boot(3);
-    bench.elect(1);
-    bench.settle();
-
-    bench.produce(batch_of(1));
-    bench.settle();
-
-    CHECK(bench.take_produced().offset == 1);
-}
-
-TEST_CASE("count records: an old log keeps its offsets, and changes once all members can",
-          "[broker]") {
-    OldCluster bench;
-    bench.upgrade(1);
-    bench.transfer_to(1);
-    bench.send(3);  // behind the no-op of that election
-    bench.upgrade(2);
-    CHECK(bench.probe(Probe::offsets_changed) == 0);
+    OldCluster bench{3};
     CHECK_FALSE(bench.replica().offsets().counts_records());
 
-    bench.upgrade(3);
+    bench.transfer_to(1);
 
     CHECK(bench.probe(Probe::offsets_changed) == 1);
     for (std::uint32_t number = 1; number <= 3; ++number) {
         CHECK(bench.replica(number).offsets().counts_records());
-        CHECK(bench.replica(number).offsets().log_end() == Offset{4});
+        CHECK(bench.replica(number).offsets().log_end() == Offset{2});
     }
-    bench.send(4);
+    bench.send(2);
     bench.transfer_to(2);
     bench.transfer_to(1);
-    bench.send(5);
-    CHECK(bench.fetched().offsets == Offsets{1, 3, 4, 5});
-    CHECK(bench.fetched().watermark == 6);
-}
-
-TEST_CASE("count records: a change that is truncated did not happen", "[broker]") {
-    OldCluster bench;
-    bench.upgrade(1);
-    bench.transfer_to(1);
-    bench.upgrade(2);
-    bench.cut(3);
-    bench.upgrade(3);
-    Offset const end = bench.replica().offsets().log_end();
-    bench.cut(1);  // the others get none of its entries
-
-    bench.transfer_to(2);
-    CHECK(bench.replica(2).offsets().log_end() >= end);
-    bench.cut(0);
-    bench.advance(200_ms);
-    bench.settle();
-
-    for (std::uint32_t number = 1; number <= 3; ++number) {
-        CHECK(bench.replica(number).offsets().counts_records());
-        CHECK(bench.replica(number).offsets().log_end() == bench.replica(2).offsets().log_end());
-    }
+    bench.send(3);
+    CHECK(bench.fetched().offsets == Offsets{1, 2, 3});
+    CHECK(bench.fetched().watermark == 4);
 }
 
 TEST_CASE("count records: a snapshot remembers it, and one of the first release does not say it",
@@ -175,12 +138,10 @@ TEST_CASE("count records: a snapshot remembers it, and one of the first release 
 }
 
 TEST_CASE("count records: a compacted log goes on counting as before", "[broker]") {
-    bool const counts = GENERATE(true, false);
     Tuning tuning = test::immediate_groups();
     tuning.raft.snapshot_threshold = 1;
     tuning.raft.trailing = 0;
-    tuning.broker.count_records = counts;
-    ClusterBench bench{1, tuning};
+    OldCluster bench{1, tuning};
     bench.elect(1);
     for (int i = 0; i < 3; ++i) {
         bench.produce(batch_of(1));
@@ -194,7 +155,6 @@ TEST_CASE("count records: a compacted log goes on counting as before", "[broker]
     bench.kill(1);
     bench.boot(1);
 
-    CHECK(bench.replica().offsets().counts_records() == counts);
-    CHECK(bench.replica().offsets().log_end() >= end);
-    CHECK((bench.replica().offsets().log_end() == end) == counts);
+    CHECK(bench.replica().offsets().counts_records());
+    CHECK(bench.replica().offsets().log_end() == end);
 }

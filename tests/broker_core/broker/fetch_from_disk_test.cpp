@@ -15,7 +15,6 @@ using Offsets = std::vector<std::int64_t>;
 Tuning with_buffer(std::uint64_t bytes) {
     Tuning tuning = test::immediate_groups();
     tuning.broker.hot_buffer_bytes = bytes;
-    tuning.raft.commit_before_own_sync = true;
     return tuning;
 }
 
@@ -86,24 +85,6 @@ TEST_CASE("fetch from disk: only records older than the buffer", "[broker]") {
     CHECK(bench.take_fetched().offsets == Offsets{5, 6, 7, 8, 9});
 }
 
-TEST_CASE("fetch from disk: records committed but not yet written here come from memory",
-          "[broker]") {
-    Leader bench{0, 3};
-    bench.produce(batch_of(1));
-    for (std::uint32_t const follower : {2U, 3U}) {
-        bench.deliver_from(1);
-        bench.complete_disk(follower);
-        bench.deliver_from(follower);
-    }
-    REQUIRE(bench.replica().high_watermark().value() == 11);
-    REQUIRE(bench.disk().count(Kind::write) == 1);
-    bench.take();
-
-    bench.fetch(Offset{10});
-
-    CHECK(bench.take_fetched().offsets == Offsets{10});
-}
-
 TEST_CASE("fetch from disk: after a restart the records are found again", "[broker]") {
     Leader bench{0};
     bench.restart_with_another_segment();
@@ -123,6 +104,9 @@ TEST_CASE("fetch from disk: after a restart the records are found again", "[brok
 TEST_CASE("fetch from disk: no poll waits for more at the end of a segment", "[broker]") {
     Leader bench{0};
     bench.restart_with_another_segment();
+    bench.produce(batch_of(1));
+    bench.settle();
+    bench.take();
     protocol::FetchRequest message;
     message.max_wait_ms = 10'000;
     message.min_bytes = 1 << 20;

@@ -119,7 +119,7 @@ TEST_CASE("fetch: at the watermark a poll waits, and new records wake it", "[bro
     bench.produce(batch_of(1), 0);
     bench.complete(1, Kind::write);
     CHECK(bench.answers() == 0);
-    bench.complete(1, Kind::sync);
+    bench.complete_sync(1);
 
     auto const fetched = bench.take_fetched();
     CHECK(fetched.correlation == 8);
@@ -484,6 +484,7 @@ TEST_CASE("offsets: version 4 names the epoch of an offset, and fences other epo
         topic.name = "orders";
         topic.partitions.push_back({0, timestamp, epoch});
         bench.request(2, 1, message, 4);
+        bench.settle();
         test::Sent const sent = bench.take(2);
         return decoded(sent, 4, protocol::decode_list_offsets_response).topics[0].partitions[0];
     };

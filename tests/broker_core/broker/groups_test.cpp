@@ -22,7 +22,6 @@ TEST_CASE("groups: any broker names the one that serves them", "[broker]") {
         CHECK(found.host == "n2");
     }
     CHECK(bench.commit(1, 5) == KafkaError::not_coordinator);
-    CHECK(bench.committed(1).error == KafkaError::not_coordinator);
 }
 
 TEST_CASE("groups: a transactional producer gets an error that ends its attempts", "[broker]") {

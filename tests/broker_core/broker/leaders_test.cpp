@@ -266,12 +266,7 @@ TEST_CASE("leaders: a notice of unknown partitions or another cluster changes no
 TEST_CASE("leaders: a transfer that is refused or abandoned names its reason", "[broker]") {
     ClusterBench bench{3};
     bench.elect(1);
-    bench.cut(2);
     bool const lags = GENERATE(false, true);
-    if (lags) {
-        bench.produce(test::batch_of(1));
-        bench.settle();
-    }
     auto const reason = [&](FactKind kind) {
         const std::vector<Fact>& facts = bench.node().facts();
         auto const at = std::find_if(facts.begin(), facts.end(),
@@ -286,6 +281,11 @@ TEST_CASE("leaders: a transfer that is refused or abandoned names its reason", "
     CHECK(refusal(9).ends_with("not a voter"));
     CHECK(refusal(2).empty());
     CHECK(refusal(3).ends_with("in progress"));
+    if (!lags) {
+        bench.deliver_from(1);
+        bench.deliver_from(2);
+    }
+    bench.cut(2);
     for (int tick = 0; tick < 100 && bench.replica().raft().leadership().transferring(); ++tick) {
         bench.settle();
         bench.tick(1);

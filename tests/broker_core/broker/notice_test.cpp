@@ -63,15 +63,13 @@ TEST_CASE("notices: a timer is due at first, after each period, and for news", "
     CHECK(timer.is_due(Time{2}));
 }
 
-TEST_CASE("notices: an expired one is still the last, and counts again if renewed", "[broker]") {
+TEST_CASE("notices: an expired one is still the last", "[broker]") {
     Expiring<BrokerId, int> heard{Duration{10}};
     heard.store(Time{1}, BrokerId{2}, 7);
 
     CHECK(heard.find(BrokerId{2}, Time{10}) != nullptr);
     CHECK(heard.find(BrokerId{2}, Time{11}) == nullptr);
     CHECK(*heard.last(BrokerId{2}) == 7);
-    heard.renew(Time{11}, BrokerId{2});
-    CHECK(heard.find(BrokerId{2}, Time{20}) != nullptr);
 }
 
 }  // namespace broker

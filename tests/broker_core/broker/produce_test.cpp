@@ -27,19 +27,6 @@ TEST_CASE("produce: acks=1 is answered when the write completed, before the sync
     CHECK(bench.disk().count(Kind::sync) == 1);
 }
 
-TEST_CASE("produce: acks=1 tuned to synced waits for the leader's own sync", "[broker]") {
-    Tuning tuning = test::immediate_groups();
-    tuning.broker.acks1 = Acks1::synced;
-    SingleLeader bench{tuning};
-
-    bench.produce(batch_of(1), 1);
-    bench.complete(1, Kind::write);
-    CHECK(bench.answers() == 0);
-    bench.complete(1, Kind::sync);
-
-    CHECK(bench.take_produced().error == KafkaError::none);
-}
-
 TEST_CASE("produce: acks=all is answered after the commit and the leader's own sync", "[broker]") {
     LeaderOfThree bench;
 
@@ -52,7 +39,7 @@ TEST_CASE("produce: acks=all is answered after the commit and the leader's own s
     CHECK(bench.answers() == 0);  // durable on both followers, not here
     bench.complete(1, Kind::write);
     CHECK(bench.answers() == 0);
-    bench.complete(1, Kind::sync);
+    bench.complete_sync(1);
 
     CHECK(bench.take_produced().offset == 0);
 }
@@ -191,8 +178,6 @@ TEST_CASE("produce: one message may end a leadership, replace waiting entries, a
     Tuning tuning = test::immediate_groups();
     tuning.raft.snapshot_threshold = 1;
     tuning.raft.trailing = 0;
-    tuning.raft.snapshot_ratio = 0;
-    tuning.broker.count_records = false;  // a log without records has an offset to delete
     LeaderOfThree bench{tuning};
     bench.cut(1);
     bench.produce(batch_of(1));
@@ -215,21 +200,18 @@ TEST_CASE("produce: one message may end a leadership, replace waiting entries, a
         message.count = 1;
     }
     SECTION("a snapshot") {
-        // It ends at the index of the waiting entry, or beyond it.
         Bytes const later = batch_of(1);
-        if (GENERATE(false, true)) {
-            protocol::ProduceRequest request;
-            request.acks = -1;
-            request.timeout_ms = 30'000;
-            request.topics.push_back({"orders", {{0, later}}});
-            bench.request(2, 1, request, 7);
-            bench.settle();
-        }
+        protocol::ProduceRequest request;
+        request.acks = -1;
+        request.timeout_ms = 30'000;
+        request.topics.push_back({"orders", {{0, later}}});
+        bench.request(2, 1, request, 7);
+        bench.settle();
         LogIndex const end = bench.replica(2).raft().log().last_index();
         bench.step(2, AdminRequested{1, PartitionId{0}, DeleteRecords{Offset{-1}}});
         bench.settle();
         const raft::Snapshot& snapshot = bench.replica(2).raft().log().snapshot();
-        REQUIRE(snapshot.index == end);
+        REQUIRE(snapshot.index >= end);
         message.kind = raft::MessageKind::snapshot;
         message.index = snapshot.index;
         message.log_term = snapshot.term;

@@ -262,18 +262,24 @@ TEST_CASE("reassignment: the next leader carries out a request made with an old 
     CHECK(bench.voters(2) == Ids{2, 4});
 }
 
-TEST_CASE("reassignment: two brokers do not keep each other's wish forever", "[broker]") {
+TEST_CASE("reassignment: a wish outlasts a long time without a leader", "[broker]") {
     FourBrokers bench;
     bench.kill(3);
     REQUIRE(bench.alter(4, Ids{3}) == KafkaError::none);
     bench.pass(1_s);
     bench.kill(2);
     bench.pass(30_s);
-    CHECK(bench.list(1).empty());
+    CHECK_FALSE(bench.list(4).empty());
+
+    bench.boot(2);
+    bench.boot(3);
+    bench.pass(10_s);
+
+    CHECK(bench.voters(3) == Ids{3});
     CHECK(bench.list(4).empty());
 }
 
-TEST_CASE("reassignment: a move that expires during a pause does not complete later", "[broker]") {
+TEST_CASE("reassignment: a move completes after a long pause", "[broker]") {
     FourBrokers bench;
     REQUIRE(bench.alter(1, Ids{1}) == KafkaError::none);  // a lone voter leads through a pause
     bench.pass(3_s);
@@ -282,11 +288,11 @@ TEST_CASE("reassignment: a move that expires during a pause does not complete la
     bench.pass(500_ms);
     bench.pause(60_s);
     bench.pass(10_ms);
-    REQUIRE(bench.list(1).empty());
+    REQUIRE_FALSE(bench.list(1).empty());
 
     bench.cut(0);
     bench.pass(4_s);
-    CHECK(bench.voters(1) == Ids{1});
+    CHECK(bench.voters(4) == Ids{4});
 }
 
 TEST_CASE("reassignment: without a leader, a broker knows whether it is still a voter",
@@ -361,7 +367,7 @@ TEST_CASE("reassignment: of two wishes the newer one counts", "[broker]") {
     Reassignment const older{moved, 1, from, {BrokerId{2}}};
     Reassignment const newer{moved, 2, from, {BrokerId{3}}};
     using Heard = Reassignments::Heard;
-    Reassignments known{1_s};
+    Reassignments known{1_s, {}};
 
     CHECK(known.hear(Time{1}, newer) == Heard::news);
     CHECK(known.hear(Time{1}, older) == Heard::outdated);
@@ -370,18 +376,20 @@ TEST_CASE("reassignment: of two wishes the newer one counts", "[broker]") {
     known.ask(Time{3}, older);  // by a client, on a broker whose clock is behind
 
     CHECK(known.find(moved)->to == older.to);
-    Reassignments::Known rebased{.wish = newer, .replaced = older};
-    rebased.rebase(older.to);  // by a leader that has not heard of the client's request yet
-    REQUIRE(rebased.wish != newer);
-    CHECK(known.find(moved)->number > rebased.wish.number);
+    Reassignments leader{1_s, {}};  // has not heard of the client's request yet
+    leader.hear(Time{1}, older);
+    leader.hear(Time{1}, newer);
+    leader.rebase(moved, older.to);
+    REQUIRE(*leader.find(moved) != newer);
+    CHECK(known.find(moved)->number > leader.find(moved)->number);
 }
 
 TEST_CASE("reassignment: brokers agree on one of two wishes of the same time", "[broker]") {
     std::vector<BrokerId> const from{BrokerId{1}, BrokerId{2}};
     Reassignment const one{moved, 7, from, {BrokerId{1}, BrokerId{3}}};
     Reassignment const other{moved, 7, from, {BrokerId{1}, BrokerId{4}}};
-    Reassignments first{1_s};
-    Reassignments second{1_s};
+    Reassignments first{1_s, {}};
+    Reassignments second{1_s, {}};
     first.ask(Time{}, one);
     second.ask(Time{}, other);
 

@@ -25,13 +25,11 @@ TEST_CASE("replica: a vote is requested and granted only after it is durable", "
     bench.deliver_from(2);  // vote granted
 
     bench.complete(1, Kind::write);
-    bench.complete(1, Kind::write);  // the mirror
     CHECK(bench.datagrams(1) == 0);
     bench.complete(1, Kind::sync);
     CHECK(bench.datagrams(1) == 2);
     bench.deliver_from(1);
     CHECK(bench.datagrams(2) == 0);
-    bench.complete(2, Kind::write);
     bench.complete(2, Kind::write);
     CHECK(bench.datagrams(2) == 0);
     bench.complete(2, Kind::sync);
@@ -56,7 +54,7 @@ TEST_CASE("replica: a follower confirms an append after its sync", "[broker]") {
     CHECK(bench.datagrams(2) == 0);
     bench.complete(2, Kind::write);
     CHECK(bench.datagrams(2) == 0);
-    bench.complete(2, Kind::sync);
+    bench.complete_sync(2);
 
     CHECK(bench.datagrams(2) == 1);
 }

@@ -19,7 +19,6 @@ struct StoppingLeader : ClusterBench {
 Tuning slow_groups() {
     Tuning tuning;
     tuning.wal.group_window = 100_ms;
-    tuning.wal.group_early = false;
     return tuning;
 }
 
@@ -72,13 +71,13 @@ TEST_CASE("shutdown: admitted requests are answered, new ones refused, then all 
     CHECK_FALSE(bench.node().accepting());
     bench.produce(batch_of(1), -1, 2);
     bench.complete(1, Kind::write);
-    bench.complete(1, Kind::sync);
+    bench.complete_sync(1);
     CHECK(bench.take_produced().error == KafkaError::none);
     CHECK(bench.take_produced().error == KafkaError::not_leader_or_follower);
     CHECK(bench.node().state() == NodeState::final_commit);
     CHECK(bench.probe(Probe::shutdown_committed) == 0);
     bench.complete(1, Kind::write);
-    bench.complete(1, Kind::sync);
+    bench.complete_sync(1);
     CHECK(bench.node().state() == NodeState::syncing);
     bench.complete_disk(1);
 
@@ -93,6 +92,7 @@ TEST_CASE("shutdown: an open group of acks=0 is written and synced, not forgotte
     StoppingLeader bench{slow_groups()};
     bench.advance(1_s);
     bench.settle();
+    bench.produce(batch_of(1), 0);  // keeps the disk busy
     bench.produce(batch_of(1), 0);
     REQUIRE(bench.replica().wal().writer().has_open_group());
 
@@ -104,7 +104,7 @@ TEST_CASE("shutdown: an open group of acks=0 is written and synced, not forgotte
     bench.kill(1);
     bench.boot(1);
 
-    CHECK(bench.replica().offsets().log_end() == Offset{1});
+    CHECK(bench.replica().offsets().log_end() == Offset{2});
 }
 
 TEST_CASE("shutdown: it ends a waiting poll", "[broker]") {
@@ -147,7 +147,8 @@ TEST_CASE("shutdown: a second request to stop changes nothing", "[broker]") {
     CHECK(bench.probe(Probe::shutdown_started) == 1);
 }
 
-TEST_CASE("shutdown: the leadership transfer is sent in the step that starts it", "[broker]") {
+TEST_CASE("shutdown: the leadership is transferred as soon as the successor has answered",
+          "[broker]") {
     ClusterBench bench{3};
     bench.elect(1);
     bench.settle();
@@ -155,7 +156,9 @@ TEST_CASE("shutdown: the leadership transfer is sent in the step that starts it"
     bench.step(1, StopRequested{});
 
     CHECK(bench.node().state() == NodeState::handover);
-    CHECK(bench.datagrams(1) == 1);
+    bench.deliver_from(1);
+    bench.deliver_from(2);
+    bench.deliver_from(3);
     CHECK(bench.probe(Probe::transfer_sent) == 1);
 }
 
@@ -173,7 +176,7 @@ TEST_CASE("shutdown: a broker that is about to exit accepts no more appends", "[
     CHECK(bench.replica(2).offsets().log_end() ==
           Offset{2});  // Raft continues until leadership is transferred
     bench.complete(2, Kind::write);
-    bench.complete(2, Kind::sync);
+    bench.complete_sync(2);
     CHECK(bench.node(2).state() == NodeState::syncing);
     bench.produce(batch_of(1), 0);
     bench.deliver_from(1);

@@ -153,6 +153,7 @@ TEST_CASE("brokerd: flags set the tuning and the addresses", "[posix]") {
                                  "1h",
                                  "--offsets-retention",
                                  "2h",
+                                 "--no-preallocate",
                                  "--group-window",
                                  "0",
                                  "--listen",
@@ -173,6 +174,7 @@ TEST_CASE("brokerd: flags set the tuning and the addresses", "[posix]") {
     CHECK(tuning.wal.group_window == Duration{});
     CHECK(tuning.broker.producer_expiry == 3'600_s);
     CHECK(tuning.groups.offsets_retention == 7'200_s);
+    CHECK_FALSE(tuning.wal.preallocate);
     // One budget for the requests in work, the four partitions, the connections, one large request
     // and the process itself.
     std::uint64_t const shared = 2 * tuning.broker.admission_bytes +

@@ -30,6 +30,10 @@ extern "C" int fsync(int descriptor) {
     return real(descriptor);
 }
 
+extern "C" int fdatasync(int descriptor) {
+    return fsync(descriptor);
+}
+
 namespace broker::posix {
 namespace {
 

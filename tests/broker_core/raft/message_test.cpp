@@ -36,10 +36,10 @@ Message drawn_message(Log const& log) {
     message.to = BrokerId{*rc::gen::arbitrary<std::uint32_t>()};
     message.term = Term{*rc::gen::arbitrary<std::uint64_t>()};
     message.reject = *rc::gen::arbitrary<bool>();
-    (tells_of_space(message.kind) ? message.short_of_space : message.force) =
-        *rc::gen::arbitrary<bool>();
+    message.short_of_space = *rc::gen::arbitrary<bool>();
+    message.force = *rc::gen::arbitrary<bool>();
     message.declines_leadership = *rc::gen::arbitrary<bool>();
-    message.needs_counting = *rc::gen::arbitrary<bool>();
+    message.mark = *rc::gen::arbitrary<std::uint32_t>();
     message.from_disk = DiskUuid{*rc::gen::arbitrary<std::uint64_t>()};
     message.to_disk = DiskUuid{*rc::gen::arbitrary<std::uint64_t>()};
     message.log_term = Term{*rc::gen::arbitrary<std::uint64_t>()};
@@ -106,19 +106,9 @@ TEST_CASE("raft message: the bytes are those of the layout", "[raft]") {
           test::to_hex(test::from_hex(
               "04 00  01 00 00 00  02 00 00 00  07 00 00 00 00 00 00 00  09 00 00 00 00 00 00 00"
               "03 00 00 00 00 00 00 00  01 00 00 00 00 00 00 00  01 00 00 00 00 00 00 00"
+              "00 00 00 00"
               "01 00 00 00 00 00 00 00  01 00 00 00  02 00 00 00 00 00 00 00  00  02 00 00 00  ab "
               "cd")));
-}
-
-TEST_CASE("raft message: a broker that ignores needs_counting rejects the message", "[raft]") {
-    Bytes bytes;
-    encode(bytes, Message{.kind = MessageKind::append, .needs_counting = true}, Log{});
-    Received received;
-    REQUIRE(decode(bytes, received).has_value());
-
-    bytes[1] = std::byte{};  // the flags
-
-    CHECK_FALSE(decode(bytes, received).has_value());
 }
 
 TEST_CASE("raft message: decoding gives back what was encoded", "[raft]") {
@@ -140,7 +130,7 @@ TEST_CASE("raft message: decoding gives back what was encoded", "[raft]") {
         RC_ASSERT(back.force == message.force);
         RC_ASSERT(back.short_of_space == message.short_of_space);
         RC_ASSERT(back.declines_leadership == message.declines_leadership);
-        RC_ASSERT(back.needs_counting == message.needs_counting);
+        RC_ASSERT(back.mark == message.mark);
         RC_ASSERT(back.from_disk == message.from_disk);
         RC_ASSERT(back.to_disk == message.to_disk);
         RC_ASSERT(back.round == message.round);

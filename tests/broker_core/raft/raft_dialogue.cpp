@@ -148,7 +148,6 @@ void Dialogue::cluster(test::Command const& command) {
     *this = Dialogue{};
     tuning_.max_append_bytes = static_cast<std::uint64_t>(command.number("append-bytes", 65536));
     tuning_.max_inflight = static_cast<std::uint32_t>(command.number("inflight", 64));
-    tuning_.commit_before_own_sync = command.has("early-commit");
     unsynced_quorum_ = command.has("unsynced");
     tuning_.stall_timeout = 1_ms * command.number("stall-ms", 2'000);
     tuning_.max_inflight_bytes =

@@ -2,9 +2,8 @@
 //
 // Commands (N: node 1..; A->B: from node A to node B):
 //   cluster voters=3 [nodes=M] [append-bytes=B] [inflight=K] [inflight-bytes=B] [chunk=B]
-//           [early-commit=1] [unsynced=1] [stall-ms=S]   followers with empty logs; nodes: only
-//                       the first `voters` of them are members; early-commit: a leader may commit
-//                       before its own sync; unsynced: entries count as stored once they are
+//           [unsynced=1] [stall-ms=S]   followers with empty logs; nodes: only the first `voters`
+//                       of them are members; unsynced: entries count as stored once they are
 //                       written; stall-ms: how long a leader may wait for its own disk
 //   log N terms=1,1,2 [term=T] [vote=V] [floor=F]   node N starts again with this durable log; F:
 //                       damage took entries that it may have confirmed in terms up to there

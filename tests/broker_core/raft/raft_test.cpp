@@ -256,8 +256,8 @@ TEST_CASE("raft: older entries of a new leader commit only with an entry of its 
     raft.step(now, Input{Tick{}});
     raft.step(now, Input{wal::HardStateFile::synced(raft.term(), self.id)});
     REQUIRE(raft.is_leader());
-    // Its own first entry says that offsets count records.
-    CHECK(raft.leadership().uncommitted_bytes() == 12 + 1);
+    // Its own first entry says that offsets count records, and has a random number.
+    CHECK(raft.leadership().uncommitted_bytes() == 12 + 1 + 8);
     raft.step(now,
               Input{wal::Progress::synced(raft.log().last_index(), raft.term(), Generation{})});
 

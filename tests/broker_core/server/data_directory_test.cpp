@@ -46,16 +46,16 @@ void check_refusal(DirectoryBench& bench, ErrorCode code, const std::string& wor
 TEST_CASE("data directory: the manifest takes over all seven files", "[server]") {
     DirectoryBench bench{second_release()};
 
-    Manifest const expected{.identity = {ClusterId{0xc1}, BrokerId{1}, DiskUuid{0x7a}},
-                            .brokers = 3,
-                            .topics = {"orders:2:3", "audit:1:1"},
-                            .held = {PartitionId{0}, PartitionId{1}, PartitionId{2}},
-                            .moved = {{PartitionId{1}, Replicas::sole}},
-                            .inherited_topics = 2,
-                            .tokens = {{BrokerId{1}, 11}, {BrokerId{2}, 22}}};
+    Manifest expected{.identity = {ClusterId{0xc1}, BrokerId{1}, DiskUuid{0x7a}},
+                      .brokers = 3,
+                      .topics = {"orders:2:3", "audit:1:1"},
+                      .moved = {{PartitionId{1}, Replicas::sole}},
+                      .inherited_topics = 2,
+                      .tokens = {{BrokerId{1}, 11}, {BrokerId{2}, 22}}};
+    expected.held = {PartitionId{0}, PartitionId{1}, PartitionId{2}};
     CHECK(bench.open().value() == expected);
     CHECK(bench.machine.disk.list() ==
-          std::vector<std::string>{"label", "p0.state", "p1.state", "p2.state"});
+          std::vector<std::string>{"label", "p0.state", "p1.state", "p2.state", "token-b"});
     CHECK(decode_manifest(bench.files().at("label")).value() == expected);
     CHECK_THAT(bench.said, Catch::Contains("earlier versions of brokerd refuse it"));
 }
@@ -169,7 +169,7 @@ TEST_CASE("manifest: every changed or missing byte is noticed", "[server]") {
             CHECK_FALSE(decode_manifest(changed).has_value());
         }
     }
-    CHECK(decode_manifest("brokerd-manifest 3\n").error().code == ErrorCode::unsupported);
+    CHECK(decode_manifest("brokerd-manifest 4\n").error().code == ErrorCode::unsupported);
 }
 
 TEST_CASE("directory tokens: strays do not split a cluster", "[server]") {

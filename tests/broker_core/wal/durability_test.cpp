@@ -126,17 +126,10 @@ TEST_CASE("wal: a flush, a truncation and a reply that needs a sync cause one in
         append_full(bench);
         CHECK(bench.disk.count(Kind::write) == 1);  // only the cut; the entry waits for its sync
         bench.complete(Kind::write);
-        bench.complete(Kind::sync);  // submitted before the cut was written: does not cover it
+        bench.complete_sync();  // submitted before the cut was written: does not cover it
         CHECK(bench.disk.count(Kind::write) == 0);
-        bench.complete(Kind::sync);
+        bench.complete_sync();
         CHECK(bench.disk.count(Kind::write) == 1);
-    }
-    SECTION("promise") {
-        bench.promise(LogIndex{1}, 1, Level::synced);
-        bench.log().finish_step(bench.now);
-        CHECK(bench.opened().empty());
-        bench.settle();
-        CHECK(bench.opened() == Numbers{1});
     }
 }
 

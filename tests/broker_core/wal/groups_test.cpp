@@ -21,7 +21,7 @@ TEST_CASE("wal: entries of one group share one write and one sync", "[wal]") {
     CHECK(bench.disk.count(Kind::write) == 1);
     bench.complete(Kind::write);
     CHECK(bench.disk.count(Kind::sync) == 1);
-    bench.complete(Kind::sync);
+    bench.complete_sync();
 
     CHECK(bench.opened() == Numbers{1, 2, 3, 4, 5});
 }
@@ -46,12 +46,13 @@ TEST_CASE("wal: a group closes by window, by count and by bytes", "[wal]") {
     tuning.group_max_bytes = 1000;
     LogBench bench{tuning};
 
+    bench.append_group();  // keeps the disk busy
     bench.append();
     CHECK(bench.log().next_deadline() == bench.now + 2_ms);
     bench.log().finish_step(bench.now + 1_ms);
-    CHECK(bench.disk.count(Kind::write) == 0);
+    CHECK(bench.log().writer().has_open_group());
     bench.log().finish_step(bench.now + 2_ms);
-    CHECK(bench.disk.count(Kind::write) == 1);
+    CHECK_FALSE(bench.log().writer().has_open_group());
 
     bench.append();
     bench.append();
@@ -76,7 +77,7 @@ TEST_CASE("wal: with a window of zero a group closes as soon as the disk is idle
     bench.log().finish_step(bench.now);
     CHECK(bench.log().writer().has_open_group());
     bench.complete(Kind::write);
-    bench.complete(Kind::sync);
+    bench.complete_sync();
     bench.log().finish_step(bench.now);
 
     CHECK_FALSE(bench.log().writer().has_open_group());
@@ -86,7 +87,6 @@ TEST_CASE("wal: with a window of zero a group closes as soon as the disk is idle
 TEST_CASE("wal: a group may close early, once it is as large as the one before", "[wal]") {
     WalTuning tuning = test::manual_groups();
     tuning.group_window = 2_ms;
-    tuning.group_early = true;
     LogBench bench{tuning};
     auto const append = [&](int batches) {
         for (int i = 0; i < batches; ++i) {
@@ -97,7 +97,7 @@ TEST_CASE("wal: a group may close early, once it is as large as the one before",
     };
     auto const sync = [&] {
         bench.complete(Kind::write);
-        bench.complete(Kind::sync);
+        bench.complete_sync();
         bench.log().finish_step(bench.now);
     };
 

@@ -1,4 +1,4 @@
-// Tests of term and vote on disk: two slots, of which a torn update never loses both.
+// Tests of the hard state on disk: three copies, of which a torn update never loses all.
 #include "broker_core/wal/hard_state.h"
 
 #include "tests/support/hex.h"
@@ -14,10 +14,11 @@ using Kind = ScriptedDisk::Kind;
 
 constexpr DiskIdentity identity{ClusterId{1}, BrokerId{2}, DiskUuid{3}};
 
-Bytes file_of(HardStateSlot const& first, HardStateSlot const& second) {
-    Bytes file = encode_hard_state_slot(first);
-    file.resize(hard_state_slot_stride);
-    append(file, encode_hard_state_slot(second));
+/// An update that has reached only the second copy.
+Bytes file_of(HardStateSlot const& others, HardStateSlot const& second) {
+    Bytes file = encode_hard_state(others);
+    std::copy_n(encode_hard_state(second).begin(), hard_state_slot_bytes,
+                file.begin() + hard_state_slot_stride);
     return file;
 }
 
@@ -57,30 +58,16 @@ struct Bench {
 }  // namespace
 
 TEST_CASE("hard state: the bytes of a slot are those of the layout", "[wal]") {
-    Bytes const bytes = encode_hard_state_slot(
-        HardStateSlot{5, HardState{Term{7}, BrokerId{2}}, 4, identity, PartitionId{}});
+    Bytes const bytes =
+        encode_hard_state(HardStateSlot{5, HardState{Term{7}, BrokerId{2}, Term{6}}, 4, identity,
+                                        PartitionId{9}, SyncedEnd{SegmentId{3}, WalPosition{600}}});
 
-    REQUIRE(bytes.size() == hard_state_slot_bytes);
-    CHECK(test::to_hex(ByteSpan{bytes}.first(48)) ==
-          "05 00 00 00 00 00 00 00 07 00 00 00 00 00 00 00 02 00 00 00 04 00 00 00 "
-          "01 00 00 00 00 00 00 00 02 00 00 00 03 00 00 00 00 00 00 00 00 00 00 00");
-}
-
-TEST_CASE("hard state: a slot may also store how far the log is synced", "[wal]") {
-    HardStateSlot slot{5, HardState{Term{7}, BrokerId{2}}, 4, identity, PartitionId{}};
-    Bytes const silent = encode_hard_state_slot(slot);
-    slot.synced = SyncedEnd{SegmentId{3}, WalPosition{4711}};
-    Bytes bytes = encode_hard_state_slot(slot);
-
-    REQUIRE(bytes.size() == 80);
-    CHECK(std::equal(silent.begin(), silent.end(), bytes.begin()));
-    CHECK(decode_hard_state_slot(silent)->synced == SyncedEnd{});
-    CHECK(decode_hard_state_slot(bytes)->synced == slot.synced);
-    for (std::size_t byte = hard_state_slot_bytes; byte < bytes.size(); ++byte) {
-        bytes[byte] ^= std::byte{4};
-        CHECK(decode_hard_state_slot(bytes)->state == slot.state);
-        CHECK(decode_hard_state_slot(bytes)->synced == SyncedEnd{});
-        bytes[byte] ^= std::byte{4};
+    REQUIRE(bytes.size() == 2 * hard_state_slot_stride + hard_state_slot_bytes);
+    for (std::uint64_t at = 0; at < bytes.size(); at += hard_state_slot_stride) {
+        CHECK(test::to_hex(ByteSpan{bytes}.subspan(at, 72)) ==
+              "05 00 00 00 00 00 00 00 07 00 00 00 00 00 00 00 02 00 00 00 04 00 00 00 "
+              "01 00 00 00 00 00 00 00 02 00 00 00 03 00 00 00 00 00 00 00 09 00 00 00 "
+              "06 00 00 00 00 00 00 00 03 00 00 00 00 00 00 00 58 02 00 00 00 00 00 00");
     }
 }
 
@@ -98,7 +85,6 @@ TEST_CASE("hard state: an end is stored with the state, and only a later one rep
     CHECK(bench.stored() == HardState{Term{4}, BrokerId{1}});
     CHECK(bench.file.store(SyncedEnd{SegmentId{2}, WalPosition{500}}) == number);
     CHECK(bench.disk.pending().empty());
-    // The next slot that is written is the other one: it says the same.
     bench.file.store(HardState{Term{5}, BrokerId{2}});
     bench.complete_all();
     Bytes file = bench.disk.content("p0.state");
@@ -136,10 +122,11 @@ TEST_CASE("hard state: a torn newer slot falls back to the older one", "[wal]") 
     }
 }
 
-TEST_CASE("hard state: two bad slots are damage, never term 0", "[wal]") {
+TEST_CASE("hard state: three bad copies are damage, never term 0", "[wal]") {
     Bytes file = file_of(slot_of(1, 4, 1), slot_of(2, 5, 3));
     file[8] ^= std::byte{1};
     file[hard_state_slot_stride + 8] ^= std::byte{1};
+    file[2 * hard_state_slot_stride + 8] ^= std::byte{1};
 
     for (Bytes const& bad : {file, Bytes{}, Bytes(8192), Bytes(51)}) {
         auto const slot = read_hard_state(bad, identity, PartitionId{});
@@ -160,8 +147,7 @@ TEST_CASE("hard state: another cluster, broker or disk is rejected", "[wal]") {
     }
 }
 
-TEST_CASE("hard state: a fresh file holds what was recovered, and one more boot, in both slots",
-          "[wal]") {
+TEST_CASE("hard state: a fresh file holds what was recovered, and one more boot", "[wal]") {
     Bench bench{slot_of(6, 4, 1)};
 
     Bytes const& file = bench.disk.content("p0.state");
@@ -173,7 +159,7 @@ TEST_CASE("hard state: a fresh file holds what was recovered, and one more boot,
     CHECK(first->state == HardState{Term{4}, BrokerId{1}});
     CHECK(second->state == first->state);
     CHECK(first->sequence == 7);
-    CHECK(second->sequence == 8);
+    CHECK(second->sequence == 7);
     CHECK(first->boots == 2);
 }
 
@@ -195,18 +181,15 @@ TEST_CASE("hard state: a state is durable after its write and then its sync", "[
     CHECK_FALSE(bench.file.take_proof().has_value());
 }
 
-TEST_CASE("hard state: a store writes the older slot and leaves the newer one alone", "[wal]") {
+TEST_CASE("hard state: no damage to a durable state brings back an older vote", "[wal]") {
     Bench bench{slot_of(1, 4, 1)};
+    bench.file.store(HardState{Term{5}, BrokerId{2}});
+    bench.complete_all();
+    Bytes file = bench.disk.content("p0.state");
 
-    for (std::uint64_t term = 5; term <= 8; ++term) {
-        Bytes const before = bench.disk.content("p0.state");
-        bench.file.store(HardState{Term{term}, BrokerId{2}});
-        REQUIRE(bench.disk.pending().size() == 1);
-        auto const newest = read_hard_state(before, identity, PartitionId{});
-        std::uint64_t const newest_at = newest->sequence % 2 == 0 ? hard_state_slot_stride : 0;
-        CHECK(bench.disk.pending().front().offset != newest_at);
-        bench.complete_all();
-        CHECK(bench.stored().term == Term{term});
+    for (std::uint64_t const copy : {0U, 1U}) {
+        file[copy * hard_state_slot_stride] ^= std::byte{1};
+        CHECK(read_hard_state(file, identity, PartitionId{})->state.vote == BrokerId{2});
     }
 }
 

@@ -18,6 +18,8 @@ struct SmallSegments : ManualDisk {
         : ManualDisk{seed} {
         tuning.segment_bytes = segment_bytes;
         boot();
+        log->store(HardState{Term{1}, BrokerId{1}});
+        run();
     }
     Booted boot() {
         log.emplace(tuning, identity, PartitionId{}, disk, ops, probes);
@@ -49,8 +51,7 @@ struct SmallSegments : ManualDisk {
     [[nodiscard]] std::uint32_t open_files() const { return disk.files().contents().open_files(); }
 
     static constexpr DiskIdentity identity{ClusterId{1}, BrokerId{1}, DiskUuid{1}};
-    // The tests store no term, and their bounds leave no room for a mirror.
-    WalTuning tuning{.files_may_be_restored = false, .mirror_hard_state = false};
+    WalTuning tuning;
     OpIds ops;
     Probes probes;
     std::optional<Wal> log;

@@ -15,17 +15,6 @@ inline WalTuning manual_groups() {
     WalTuning tuning;
     tuning.segment_bytes = 4096;
     tuning.group_window = 1'000_s;  // groups close by flush only
-    tuning.group_early = false;
-    tuning.files_may_be_restored = false;  // most tests append entries without storing their term
-    return tuning;
-}
-
-/// For tests that count disk operations: no mirror of the hard state, and no write of it for a new
-/// segment.
-inline WalTuning single_slots() {
-    WalTuning tuning = manual_groups();
-    tuning.track_newest_segment = false;
-    tuning.mirror_hard_state = false;
     return tuning;
 }
 
@@ -45,6 +34,7 @@ public:
     /// Appends the next entry of `term`, and returns its index.
     LogIndex append(std::uint64_t term = 1, std::size_t size = 40) {
         LogIndex const index = log().progress().last_index().next();
+        term_ = std::max(term_, Term{term});
         log().append(now, index, Term{term}, false, Bytes(size, std::byte{0x70}));
         return index;
     }
@@ -59,7 +49,7 @@ public:
         log().promise(requirement, Sealed<wal::Reply>{wal::Reply{.peer = BrokerId{2},
                                                                  .base_offset = Offset{number}}});
     }
-    void promise(LogIndex index, std::int64_t number, wal::Level level = wal::Level::synced) {
+    void promise(LogIndex index, std::int64_t number, wal::Level level = wal::Level::stored) {
         promise(wal::Requirement{.index = index, .level = level}, number);
     }
     /// Numbers of the promises that opened since the last call.
@@ -74,14 +64,35 @@ public:
         REQUIRE(disk.count(kind) > 0);
         REQUIRE(log().on_disk_done(now, disk.complete(kind, outcome)));
     }
+    /// Completes the earliest sync of a segment, and the record of its end in the hard state.
+    void complete_sync() {
+        complete(Kind::sync);
+        complete_hard_state();
+    }
+    void complete_hard_state() {
+        while (!log().hard_state().idle()) {
+            log().on_disk_done(now, disk.complete_at(disk.position_of("p0.state")));
+        }
+    }
     void settle() {
         while (!disk.pending().empty()) {
             log().on_disk_done(now, disk.complete_at(0));
         }
     }
-    /// The process dies with everything pending, and another boots on the same disk.
-    wal::Booted restart() {
+    /// The process dies with everything pending. Raft stores a term before its entries; most tests
+    /// leave that out, and count operations, so it is made up for here.
+    void die() {
         disk.abandon();
+        Bytes& file = disk.content("p0.state");
+        Result<wal::HardStateSlot> slot = wal::read_hard_state(file, identity, PartitionId{});
+        if (slot && slot->state.term < term_) {
+            slot->state.term = term_;
+            file = wal::encode_hard_state(*slot);
+        }
+    }
+    /// The same, and another process boots on the same disk.
+    wal::Booted restart() {
+        die();
         log_.emplace(tuning_, identity, PartitionId{}, disk, ops, probes);
         return boot();
     }
@@ -115,6 +126,7 @@ private:
     }
 
     WalTuning tuning_;
+    Term term_;  // the largest of all entries
     std::optional<wal::Wal> log_;
     std::vector<std::int64_t> opened_;
 };

@@ -233,13 +233,13 @@ private:
         Bytes payload;
     };
     void boot() {
-        WalTuning tuning = test::manual_groups();
-        tuning.pad_groups = model_.size() % 2 == 1;
-        log_.emplace(tuning, LogBench::identity, PartitionId{}, disk, ops_, probes_);
+        log_.emplace(test::manual_groups(), LogBench::identity, PartitionId{}, disk, ops_, probes_);
         Result<Booted> const booted = log_->boot();
         RC_ASSERT(booted.has_value());
         run();
         RC_ASSERT(log_->open());
+        log_->store(HardState{Term{1000}, BrokerId{1}});  // above the terms of all entries
+        run();
         RC_ASSERT(booted->entries.size() == model_.size());
         take_read(*log_);
     }

@@ -114,11 +114,6 @@ public:
         tuning_.max_inflight_writes = 1 + static_cast<std::uint32_t>(draw(4));
         tuning_.max_inflight_syncs = 1 + static_cast<std::uint32_t>(draw(2));
         tuning_.preallocate = draw(2) == 0;
-        broker::Random more{seed, "test.crash.more"};
-        tuning_.recycle = more.below(2) == 0;
-        tuning_.frontier_slot = more.below(2) == 0;
-        tuning_.track_newest_segment = more.below(2) == 0;
-        tuning_.mirror_hard_state = more.below(2) == 0;
     }
 
     /// Runs some incarnations of one log; false, with text(), at the first that breaks the

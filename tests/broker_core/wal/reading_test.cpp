@@ -9,10 +9,6 @@
 namespace broker::wal {
 namespace {
 
-constexpr WalTuning guarded{};
-constexpr WalTuning unguarded{
-    .files_may_be_restored = false, .track_newest_segment = false, .mirror_hard_state = false};
-
 using brokersim::test::ManualDisk;
 
 constexpr DiskIdentity disk_identity{ClusterId{1}, BrokerId{1}, DiskUuid{1}};
@@ -20,8 +16,8 @@ constexpr DiskIdentity disk_identity{ClusterId{1}, BrokerId{1}, DiskUuid{1}};
 /// A log of three entries, each in a group of its own, and a vote; its process has died.
 struct StoredLog : ManualDisk {
     explicit StoredLog(std::uint64_t seed, std::size_t payload = 100,
-                       std::byte content = std::byte{0x5a}, const WalTuning& chosen = unguarded)
-        : ManualDisk{seed}, payload_bytes{payload}, tuning{chosen} {
+                       std::byte content = std::byte{0x5a})
+        : ManualDisk{seed}, payload_bytes{payload} {
         REQUIRE(boot().has_value());
         run();
         log->store(HardState{Term{3}, BrokerId{2}});
@@ -92,13 +88,11 @@ TEST_CASE("wal boot: one wrong read truncates nothing and loses no vote", "[wal]
     SECTION("of the header of the segment") {
         at.disk.faults().damage.mislead(1, at.segment(), 10, some(4));
     }
-    SECTION("of the newer slot, which looks like a torn update") {
-        std::uint64_t const newer = 0;  // the boot wrote 1 and 2, the vote 3
-        at.disk.faults().damage.mislead(1, at.state(), newer, some(8));
-    }
-    SECTION("of both slots") {
+    SECTION("of one copy of the hard state") {
         at.disk.faults().damage.mislead(1, at.state(), 0, some(8));
-        at.disk.faults().damage.mislead(1, at.state(), hard_state_slot_stride, some(8));
+    }
+    SECTION("of all its copies") {
+        at.disk.faults().damage.mislead(1, at.state(), 0, some(2 * hard_state_slot_stride + 8));
     }
     check_whole(at, 2);
 }
@@ -200,13 +194,11 @@ TEST_CASE("wal boot: the frame that proves a bad frame durable may be unreadable
 
 TEST_CASE("wal boot: a log with lost votes, or an unreadable log, does not start", "[wal]") {
     StoredLog at{1};
-    SECTION("both slots damaged") {
-        at.disk.faults().damage.show(1, at.state(), 0, some(8));
-        at.disk.faults().damage.show(1, at.state(), hard_state_slot_stride, some(8));
+    SECTION("all copies of the hard state damaged") {
+        at.disk.faults().damage.show(1, at.state(), 0, some(2 * hard_state_slot_stride + 8));
     }
-    SECTION("a slot that cannot be read, and may be the newer one") {
-        at.disk.faults().damage.hide(1, at.state(),
-                                     GENERATE(std::uint64_t{0}, hard_state_slot_stride), 512);
+    SECTION("all copies unreadable") {
+        at.disk.faults().damage.hide(1, at.state(), 0, 3 * hard_state_slot_stride);
     }
     SECTION("a file of which nothing can be read") {
         at.disk.faults().damage.hide(1, at.segment(), 0, 1U << 30U);
@@ -216,33 +208,22 @@ TEST_CASE("wal boot: a log with lost votes, or an unreadable log, does not start
     CHECK(at.probes->count(Probe::recovery_read_again) == 1);
 }
 
-TEST_CASE("wal boot: a misdirected slot is not used", "[wal]") {
-    Bytes file(hard_state_slot_stride + hard_state_slot_bytes);
-    auto const put = [&](std::uint64_t at, std::uint64_t sequence, std::uint32_t partition) {
-        Bytes const slot =
-            encode_hard_state_slot(HardStateSlot{sequence, HardState{Term{sequence}, BrokerId{1}},
-                                                 1, disk_identity, PartitionId{partition}});
-        std::copy(slot.begin(), slot.end(), file.begin() + static_cast<std::ptrdiff_t>(at));
+TEST_CASE("wal boot: a slot of another partition is not used", "[wal]") {
+    auto const file_of = [](std::uint64_t sequence, std::uint32_t partition) {
+        return encode_hard_state(HardStateSlot{sequence, HardState{Term{sequence}, BrokerId{1}}, 1,
+                                               disk_identity, PartitionId{partition}});
     };
-    put(0, 3, 0);
-    put(hard_state_slot_stride, 4, 0);
-    CHECK(both_slots_readable(file, PartitionId{0}));
-    CHECK(read_hard_state(file, disk_identity, PartitionId{0})->sequence == 4);
+    Bytes file = file_of(3, 0);
+    std::copy_n(file_of(6, 1).begin(), hard_state_slot_bytes, file.begin());
 
-    SECTION("from another partition") {
-        put(hard_state_slot_stride, 6, 1);
-    }
-    SECTION("from the other place") {
-        put(hard_state_slot_stride, 5, 0);
-    }
-    CHECK_FALSE(both_slots_readable(file, PartitionId{0}));
     CHECK(read_hard_state(file, disk_identity, PartitionId{0})->sequence == 3);
 }
 
-TEST_CASE("wal: a log with a later term than its remaining hard-state slot does not start",
-          "[wal]") {
+TEST_CASE("wal: a log with a later term than its hard state does not start", "[wal]") {
     StoredLog at{1};
-    at.disk.faults().damage.show(1, at.state(), 20, some(1));
+    at.disk.faults().damage.show(
+        1, at.state(), 0,
+        encode_hard_state(HardStateSlot{1, HardState{}, 1, disk_identity, PartitionId{}}));
 
     Result<Booted> const booted = at.boot();
 
@@ -264,7 +245,7 @@ TEST_CASE("wal: a hard state with a term and without any segment is damage", "[w
 }
 
 TEST_CASE("wal boot: the hard state reveals a missing newest segment", "[wal]") {
-    StoredLog at{1, 30'000, std::byte{1}, guarded};
+    StoredLog at{1, 30'000, std::byte{1}};
     at.disk.remove(OpId{}, "p0-0000000000000002.log");
     at.complete_all();
 
@@ -278,7 +259,7 @@ TEST_CASE("wal boot: the hard state reveals a missing newest segment", "[wal]") 
 }
 
 TEST_CASE("wal boot: a cut of the newest segment is damage", "[wal]") {
-    StoredLog at{1, 100, std::byte{1}, guarded};
+    StoredLog at{1, 100, std::byte{1}};
     at.disk.faults().damage.cut(1, at.segment(), at.frame(3) + GENERATE(0U, 20U, 60U));
     if (GENERATE(false, true)) {  // the cut has also taken the proof that this frame was durable
         at.disk.faults().damage.show(1, at.segment(), at.frame(2) + 60, some(4));
@@ -291,10 +272,10 @@ TEST_CASE("wal boot: a cut of the newest segment is damage", "[wal]") {
 }
 
 TEST_CASE("wal boot: a segment that the log has shortened is not cut", "[wal]") {
-    StoredLog at{1, 2'000, std::byte{1}, guarded};
+    StoredLog at{1, 2'000, std::byte{1}};
     REQUIRE(at.boot().has_value());
     SECTION("by a start") {
-        while (at.disk.read_all("p0-0000000000000001.log")->size() == guarded.segment_bytes) {
+        while (at.disk.read_all("p0-0000000000000001.log")->size() == at.tuning.segment_bytes) {
             at.log->on_disk_done(Time{}, at.complete_at(0));
         }
     }
@@ -302,16 +283,16 @@ TEST_CASE("wal boot: a segment that the log has shortened is not cut", "[wal]") 
         do {
             at.run();
         } while (!at.log->mark_clean());
-        REQUIRE(at.disk.read_all("p0-0000000000000002.log")->size() < guarded.segment_bytes);
+        REQUIRE(at.disk.read_all("p0-0000000000000002.log")->size() < at.tuning.segment_bytes);
     }
     at.crash_process();
 
     check_whole(at, 1);
 }
 
-TEST_CASE("wal boot: a mirrored vote survives the loss of any one block", "[wal]") {
-    StoredLog at{1, 100, std::byte{1}, guarded};
-    std::uint64_t const block = GENERATE(0U, 1U, 2U, 3U) * hard_state_slot_stride;
+TEST_CASE("wal boot: a vote survives the loss of any one block", "[wal]") {
+    StoredLog at{1, 100, std::byte{1}};
+    std::uint64_t const block = GENERATE(0U, 1U, 2U) * hard_state_slot_stride;
     SECTION("that is wrong") {
         at.disk.faults().damage.show(1, at.state(), block, some(hard_state_slot_stride));
     }
@@ -325,11 +306,11 @@ TEST_CASE("wal boot: a mirrored vote survives the loss of any one block", "[wal]
     CHECK(booted->hard_state == HardState{Term{3}, BrokerId{2}});
 }
 
-TEST_CASE("wal boot: a hard state that ends before its second slot does not start", "[wal]") {
+TEST_CASE("wal boot: the first copy of the hard state is enough", "[wal]") {
     StoredLog at{1};
-    at.disk.faults().damage.cut(1, at.state(), hard_state_slot_stride);
+    at.disk.faults().damage.cut(1, at.state(), hard_state_slot_bytes);
 
-    CHECK_FALSE(at.boot().has_value());
+    check_whole(at, 1);
 }
 
 }  // namespace broker::wal

@@ -31,14 +31,14 @@ TEST_CASE("wal boot: a new disk gets its state and first segment under temporary
     ScriptedDisk disk;
     OpIds ops;
     Probes probes;
-    Wal log{test::single_slots(), LogBench::identity, PartitionId{}, disk, ops, probes};
+    Wal log{test::manual_groups(), LogBench::identity, PartitionId{}, disk, ops, probes};
 
     auto const booted = log.boot();
 
     REQUIRE(booted.has_value());
     CHECK(booted->entries.empty());
     CHECK(booted->hard_state == HardState{});
-    CHECK(disk.take_story() == std::vector<std::string>{"create p0.state.tmp", "write", "write",
+    CHECK(disk.take_story() == std::vector<std::string>{"create p0.state.tmp", "write",
                                                         "create p0-0000000000000001.log.tmp",
                                                         "write", "allocate"});
     std::vector<std::string> names;
@@ -52,73 +52,17 @@ TEST_CASE("wal boot: a new disk gets its state and first segment under temporary
         }
     }
     CHECK(log.open());
-    CHECK(names == std::vector<std::string>{
-                       "rename p0.state.tmp p0.state", "sync_dir",
-                       "rename p0-0000000000000001.log.tmp p0-0000000000000001.log", "sync_dir"});
-}
-
-TEST_CASE("wal: an unneeded segment is recycled as the next one, with its old bytes", "[wal]") {
-    WalTuning tuning = test::manual_groups();
-    tuning.recycle = true;
-    LogBench bench{tuning};
-    for (int i = 0; i < 4; ++i) {  // three to a segment
-        bench.append_group(1, 1000);
-        bench.settle();
-    }
-    std::string const old = "p0-0000000000000001.log";
-    std::string const next = "p0-0000000000000003.log";
-    Bytes const before = bench.disk.content(old);
-    bench.disk.take_story();
-
-    bench.log().compact(Base{LogIndex{3}, Term{1}, false, {}});
-    bench.settle();
-
-    std::vector<std::string> const story = bench.disk.take_story();
-    CHECK(contains(story, "rename " + old + " " + next + ".tmp"));
-    CHECK_FALSE(contains(story, "remove " + old));
-    for (int i = 0; i < 3; ++i) {
-        bench.append_group(1, 1000);
-        bench.settle();
-    }
-    CHECK_FALSE(contains(bench.disk.take_story(), "create " + next + ".tmp"));
-    Bytes const after = bench.disk.content(next);
-    CHECK(after.size() == before.size());
-    CHECK(std::equal(before.begin() + 2000, before.begin() + 3000, after.begin() + 2000));
-    // They are whole frames of the same log, but none belongs to this segment.
-    Booted const booted = bench.restart();
-    CHECK(booted.base.index == LogIndex{3});
-    CHECK(booted.entries.size() == 4);
-    CHECK_FALSE(booted.report.damaged);
-}
-
-TEST_CASE("wal: the log is not idle while an old segment changes its name", "[wal]") {
-    WalTuning tuning = test::manual_groups();
-    tuning.recycle = true;
-    LogBench bench{tuning};
-    for (int i = 0; i < 4; ++i) {
-        bench.append_group(1, 1000);
-        bench.settle();
-    }
-    bench.log().compact(Base{LogIndex{3}, Term{1}, false, {}});
-
-    // A deletion of the partition removes its files as soon as the log is idle.
-    int seen = 0;
-    while (!bench.disk.pending().empty()) {
-        if (bench.disk.count(Kind::rename) > 0 && !bench.log().compacting()) {
-            ++seen;
-            CHECK_FALSE(bench.log().idle());
-        }
-        bench.log().on_disk_done(bench.now, bench.disk.complete_at(0));
-    }
-    CHECK(seen > 0);
-    CHECK(bench.log().idle());
+    CHECK(names ==
+          std::vector<std::string>{"rename p0.state.tmp p0.state", "sync_dir",
+                                   "rename p0-0000000000000001.log.tmp p0-0000000000000001.log",
+                                   "sync_dir", "write"});
 }
 
 TEST_CASE("wal boot: a segment gets its name only after the previous ones are durable", "[wal]") {
     LogBench bench;
     bench.append_group();
     bench.settle();
-    bench.disk.abandon();
+    bench.die();
     Wal log{test::manual_groups(), LogBench::identity, PartitionId{}, bench.disk, bench.ops,
             bench.probes};
     REQUIRE(log.boot().has_value());
@@ -237,7 +181,7 @@ TEST_CASE("wal rotation: the new file is named only after the old segment is ful
     CHECK(bench.disk.count(Kind::rename) == 0);
     bench.complete(Kind::write);
     CHECK(bench.disk.count(Kind::rename) == 0);
-    bench.complete(Kind::sync);
+    bench.complete_sync();
 
     CHECK(bench.disk.count(Kind::rename) == 1);
 }
@@ -328,6 +272,7 @@ TEST_CASE("wal boot: repeated restarts do not add files", "[wal]") {
     LogBench bench;
     bench.append_group();
     bench.settle();
+    bench.restart();
     auto const files = bench.disk.list();
 
     for (int boots = 0; boots < 5; ++boots) {

@@ -46,7 +46,6 @@ SegmentScan scan_sparse(Bytes bytes) {
 
 TEST_CASE("wal boot: every byte of a segment counts for its fingerprint", "[wal]") {
     WalTuning tuning = test::manual_groups();
-    tuning.pad_groups = GENERATE(false, true);
     LogBench bench{tuning};
     for (int group = 0; group < 6; ++group) {
         bench.append_group(1, 190);

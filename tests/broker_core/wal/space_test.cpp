@@ -12,7 +12,7 @@ using Numbers = std::vector<std::int64_t>;
 
 /// A log on a disk without space, in whose only segment half of the room is left.
 struct FullDisk : LogBench {
-    FullDisk() : LogBench{test::single_slots()} {
+    FullDisk() : LogBench{test::manual_groups()} {
         disk.full = true;
         append_group(1, 2000);
         settle();
@@ -48,11 +48,11 @@ TEST_CASE("wal space: without a next segment the rest is reserved for necessary 
     CHECK(bench.log().space().has_room_for(1, 100));
     CHECK_FALSE(bench.log().space().has_room_for(1, 1000));
     bench.promise(bench.append_group(), 1);
-    bench.log().store(HardState{Term{7}, BrokerId{2}});
-    bench.promise(Requirement{.hard_state_number = 1}, 2);
+    std::uint64_t const number = bench.log().store(HardState{Term{7}, BrokerId{2}});
+    bench.promise(Requirement{.hard_state_number = number}, 2);
     bench.settle();
 
-    CHECK(bench.opened() == Numbers{1, 2});
+    CHECK(bench.opened() == Numbers{2, 1});
 }
 
 TEST_CASE("wal space: entries that do not fit wait until there is space", "[wal]") {
@@ -178,15 +178,15 @@ TEST_CASE("wal space: a sync without space fails a log whose entries count as st
 
 TEST_CASE("wal space: term and vote wait for space in their slot", "[wal]") {
     Kind const rejected = GENERATE(Kind::write, Kind::sync);
-    LogBench bench{test::single_slots()};
-    bench.log().store(HardState{Term{7}, BrokerId{2}});
-    bench.promise(Requirement{.hard_state_number = 1}, 1);
+    LogBench bench{test::manual_groups()};
+    std::uint64_t const first = bench.log().store(HardState{Term{7}, BrokerId{2}});
+    bench.promise(Requirement{.hard_state_number = first}, 1);
     if (rejected == Kind::sync) {
         bench.complete(Kind::write);
     }
     bench.complete(rejected, DiskOutcome::no_space);
     bench.log().store(HardState{Term{8}, BrokerId{3}});
-    bench.promise(Requirement{.hard_state_number = 2}, 2);
+    bench.promise(Requirement{.hard_state_number = first + 1}, 2);
     CHECK(bench.disk.pending().empty());
     CHECK(bench.log().space().is_short());
     CHECK_FALSE(bench.log().idle());
@@ -238,6 +238,7 @@ TEST_CASE("wal space: a log that starts on a full disk drops unfinished files, a
     LogBench bench;
     bench.append_group(1, 2000);  // the next segment has its space
     bench.settle();
+    bench.die();
     bench.disk.full = true;
     Wal log{test::manual_groups(), LogBench::identity, PartitionId{}, bench.disk, bench.ops,
             bench.probes};
@@ -306,7 +307,7 @@ TEST_CASE("wal boot: a copied frame that ends in zeros stays whole in its old se
     bench.settle();
     bench.log().append(bench.now, LogIndex{2}, Term{1}, false, Bytes(2000));
     bench.log().flush();
-    bench.settle();
+    bench.complete(Kind::write);
 
     REQUIRE(bench.restart().report.frames_copied == 1);
     bench.restart();
@@ -381,7 +382,8 @@ TEST_CASE("wal space: a log under repair keeps its damaged segment, and no copie
     CHECK(booted.entries.size() == 1);
     CHECK(booted.hard_state.floor != Term{});
     CHECK(bench.disk.list_with_prefix("p0-") ==
-          std::vector<std::string>{"p0-0000000000000001.log", "p0-0000000000000007.log"});
+          std::vector<std::string>{"p0-0000000000000001.log", "p0-0000000000000002.log",
+                                   "p0-0000000000000007.log"});
 }
 
 }  // namespace broker::wal

@@ -18,7 +18,7 @@ TEST_CASE("wal: a reply is released when its sync completed, not when its write 
     bench.complete(Kind::write);
     CHECK(bench.opened().empty());
     CHECK(bench.log().progress().flushed() == LogIndex{0});
-    bench.complete(Kind::sync);
+    bench.complete_sync();
 
     CHECK(bench.opened() == Numbers{1});
     CHECK(bench.log().progress().flushed() == LogIndex{1});
@@ -54,10 +54,10 @@ TEST_CASE("wal: data written during a sync waits for the next one", "[wal]") {
     REQUIRE(bench.disk.count(Kind::sync) == 1);
     bench.promise(bench.append_group(), 2);
     bench.complete(Kind::write);
-    bench.complete(Kind::sync);
+    bench.complete_sync();
     CHECK(bench.opened() == Numbers{1});
     CHECK(bench.log().progress().flushed() == LogIndex{1});
-    bench.complete(Kind::sync);
+    bench.complete_sync();
 
     CHECK(bench.opened() == Numbers{2});
 }
@@ -90,6 +90,7 @@ TEST_CASE("wal: two syncs may overlap, and a later one that ends first proves on
     REQUIRE(bench.disk.count(Kind::sync) == 2);
     // The second sync was submitted after both writes completed: it covers both groups.
     bench.log().on_disk_done(bench.now, bench.disk.complete_at(1));
+    bench.complete_hard_state();
     CHECK(bench.opened() == Numbers{1, 2});
     bench.complete(Kind::sync);
 
@@ -140,7 +141,7 @@ TEST_CASE("wal: a sync submitted before a truncation cannot raise flushed over i
 
     bench.log().truncate(bench.now, LogIndex{2}, Term{1});
     bench.promise(bench.append(2), 2);
-    bench.complete(Kind::sync);
+    bench.complete_sync();
 
     CHECK(bench.log().progress().flushed() == LogIndex{1});
     CHECK(bench.opened().empty());
@@ -167,7 +168,7 @@ TEST_CASE("wal: a conflicting append is not written before the truncation is syn
 }
 
 TEST_CASE("wal: a group is not written before the term it was composed under is durable", "[wal]") {
-    LogBench bench{test::single_slots()};
+    LogBench bench{test::manual_groups()};
 
     bench.log().store(HardState{Term{2}, BrokerId{1}});
     bench.append_group(2);
@@ -187,12 +188,11 @@ TEST_CASE("wal: a reply waits for the entries and for the hard state", "[wal]") 
     bench.promise(Requirement{.index = index, .hard_state_number = number}, 1);
     bench.promise(Requirement{.hard_state_number = number}, 2);
     bench.promise(index, 3);
-    bench.complete(Kind::write);
-    bench.complete(Kind::sync);
-    CHECK(bench.opened() == Numbers{3});
+    bench.complete_hard_state();
+    CHECK(bench.opened() == Numbers{2});
     bench.settle();
 
-    CHECK(bench.opened() == Numbers{1, 2});
+    CHECK(bench.opened() == Numbers{1, 3});
 }
 
 TEST_CASE("wal: a new term drops the waiting replies to peers, and no others", "[wal]") {
@@ -268,6 +268,7 @@ TEST_CASE("wal: truncations and control entries survive a restart", "[wal]") {
     bench.append_group();
     bench.append_group();
     bench.log().truncate(bench.now, LogIndex{2}, Term{1});
+    bench.log().store(HardState{Term{4}, BrokerId{}});
     bench.log().append(bench.now, LogIndex{2}, Term{4}, true, {});
     bench.log().flush();
     bench.settle();
@@ -292,7 +293,7 @@ TEST_CASE("wal: a short write is continued, and no sync comes before its end", "
     CHECK(bench.disk.count(Kind::sync) == 0);
     bench.complete(Kind::write);
     CHECK(bench.opened().empty());
-    bench.complete(Kind::sync);
+    bench.complete_sync();
 
     CHECK(bench.opened() == Numbers{1});
     CHECK(bench.restart().entries.size() == 1);
@@ -323,34 +324,8 @@ TEST_CASE("wal: after any short writes and reads, a restart finds everything", "
     CHECK(booted.hard_state == HardState{Term{3}, BrokerId{2}});
 }
 
-TEST_CASE("wal: padded groups share no sector, and a restart finds them with or without padding",
-          "[wal]") {
-    WalTuning tuning = test::manual_groups();
-    tuning.pad_groups = true;
-    for (std::size_t const size : {1U, 40U, 400U, 456U, 464U, 1000U, 8000U}) {
-        LogBench bench{tuning};
-        bench.append(1, size);
-        for (int group = 0; group < 8; ++group) {
-            bench.append_group(1, size);
-            for (const test::ScriptedDisk::Op& op : bench.disk.pending()) {
-                CHECK((op.kind != Kind::write || op.offset % sector_bytes == 0));
-                CHECK((op.kind != Kind::write || op.data.size() % sector_bytes == 0));
-            }
-            bench.settle();
-        }
-        CHECK(bench.log().progress().flushed() == LogIndex{9});
-
-        CHECK(bench.restart().entries.size() == 9);
-        bench.append_group(1, size);
-        bench.settle();
-        CHECK(bench.restart().entries.size() == 10);
-    }
-}
-
-TEST_CASE("wal: if slots record syncs, nothing counts as durable before a slot does", "[wal]") {
-    WalTuning tuning = test::single_slots();
-    tuning.frontier_slot = true;
-    LogBench bench{tuning};
+TEST_CASE("wal: nothing counts as durable before the hard state has recorded its end", "[wal]") {
+    LogBench bench;
     bench.log().store(HardState{Term{1}, BrokerId{1}});
     bench.settle();
 

@@ -37,7 +37,7 @@ public:
         const reports::History& history = recorder_.history();
         return history.send_fields(history.ops().back()).idempotent != reports::Choice::no;
     }
-    void let_brokers_forget() { history_.allow_copies(Copies::of_first); }
+    void let_brokers_forget() { history_.allow_copies(Copies::of_first_in_any_epoch); }
 
     OpenBatches open;
 

@@ -238,15 +238,15 @@ TEST_CASE("lies: they are invisible until power fails, and the budget decides wh
     }
 }
 
-TEST_CASE("lies: files with term and vote are never affected", "[sim]") {
+TEST_CASE("lies: no file is spared for its name", "[sim]") {
     TwoFiles at{1};
     at.disk.faults().lies.begin(7);
     at.write(at.state, 0, "tttt");
     at.sync(at.state);
 
-    CHECK_FALSE(at.disk.faults().lies.any());
+    CHECK(at.disk.faults().lies.any());
     (void)at.disk.crash_power(SurvivalShape::drop_all, LieFate::lost);
-    CHECK(at.read(state_file) == "tttt");
+    CHECK(at.read(state_file) == "ssss");
 }
 
 TEST_CASE("lies: a power loss reports up to where it could have shown one", "[sim]") {

@@ -95,7 +95,7 @@ TEST_CASE("disk profiles: with late errors, a failed sync reports success", "[si
     }
 }
 
-TEST_CASE("disk profiles: late errors never affect term and vote", "[sim]") {
+TEST_CASE("disk profiles: late errors spare no file for its name", "[sim]") {
     ManualDisk bench{1, DiskSpec{traits_of(DiskProfile::ext4_data), 0}};
     FileHandle const file = bench.disk.create(OpId{1}, "p0.state");
     bench.disk.write(OpId{2}, file, 0, filled(page, 'a'));
@@ -108,7 +108,7 @@ TEST_CASE("disk profiles: late errors never affect term and vote", "[sim]") {
 
     bench.crash_power(SurvivalShape::drop_all, LieFate::lost);
 
-    CHECK(*bench.disk.read_all("p0.state") == filled(page, 'a'));
+    CHECK(*bench.disk.read_all("p0.state") != filled(page, 'a'));
 }
 
 TEST_CASE("disk profiles: if a failed sync rolls back, reads return the old file at once",

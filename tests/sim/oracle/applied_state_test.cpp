@@ -69,19 +69,20 @@ TEST_CASE("R21: a broker uses a configuration that is no longer in its log", "[s
 }
 
 TEST_CASE("B11: one entry moves the log start to two offsets", "[sim]") {
-    for (std::int64_t const other : {2, 1}) {
+    for (std::int64_t const other : {3, 2}) {
         WatchedCluster cluster{0, 2, 1};
         for (std::uint32_t const host : {1U, 2U}) {
             cluster.elect(host);
             cluster.produce(host, "a");
+            cluster.produce(host, "b");
             cluster.settle();
-            std::int64_t const start = host == 1 ? 2 : other;
+            std::int64_t const start = host == 1 ? 3 : other;
             cluster.step(host, asked(broker::DeleteRecords{broker::Offset{start}}));
             cluster.settle();
             CHECK(cluster.replica(host).records().log_start() == broker::Offset{start});
         }
 
-        CHECK(cluster.fired("B11") == (other == 1));
+        CHECK(cluster.fired("B11") == (other == 2));
     }
 }
 
@@ -247,7 +248,7 @@ TEST_CASE("R4: a lost entry excuses no later leader after it is restored", "[sim
     };
     CHECK_FALSE(excuses(1));
 
-    cluster.losses.excuse_next_loss(2);
+    cluster.losses.disk(2).next_power_loss = true;
     cluster.disk(2).files().replace(old);
     CHECK(excuses(1));
     CHECK(excuses(9));

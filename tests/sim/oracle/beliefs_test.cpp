@@ -73,19 +73,15 @@ TEST_CASE("R19: two leaders are followed in one term", "[sim]") {
     }
 }
 
-TEST_CASE("R20: a quorum has matched more than the leader commits", "[sim]") {
-    // A leader that waits for its own sync violates the rule for leaders that do not wait.
-    for (bool const before_own_sync : {false, true}) {
-        WatchedCluster cluster{3, 0, 3};
-        cluster.elect(1);
-        cluster.settle();
-        cluster.produce(1, "a");
-        Beliefs beliefs{cluster.evidence({.raft = {.commit_before_own_sync = before_own_sync}})};
-        cluster.settle_but(1);
-        beliefs.on(ReplicaHadInput{cluster.at(1)});
+TEST_CASE("R20: a leader may wait for its own sync, though its followers have the entry", "[sim]") {
+    WatchedCluster cluster{3, 0, 3};
+    cluster.elect(1);
+    cluster.settle();
+    cluster.produce(1, "a");
+    cluster.settle_but(1);
 
-        CHECK(cluster.fired("R20") == before_own_sync);
-    }
+    CHECK(cluster.replica(1).raft().commit() == LogIndex{1});
+    CHECK_FALSE(cluster.fired("R20"));
 }
 
 TEST_CASE("R25: an entry counts as stable but is not on the broker's own disk", "[sim]") {

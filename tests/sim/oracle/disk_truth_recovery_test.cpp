@@ -41,10 +41,6 @@ public:
           truth_{1, 1, [this](PartitionId, LogIndex last, Term) { return committed_to(last); }},
           disk_{seed, 1, truth_, spec_drawn(seed)} {
         broker::Random more{seed, "test.truth.disk", 1};
-        tuning_.pad_groups = more.below(2) == 0;
-        tuning_.recycle = more.below(2) == 0;
-        tuning_.frontier_slot = more.below(2) == 0;
-        tuning_.track_newest_segment = more.below(2) == 0;
         for (FaultKind const kind : {FaultKind::short_write, FaultKind::short_read}) {
             if (more.below(2) == 0) {
                 DiskError cut;

@@ -161,7 +161,6 @@ TEST_CASE("disk truth: a stored vote is durable with its sync, and a power loss 
 
     log.store(vote);
     log.on_disk_done(Time{}, disk.complete_at(0));
-    log.on_disk_done(Time{}, disk.complete_at(0));  // the mirror
     CHECK(truth.hard_state(1, PartitionId{}) == HardState{});
     log.on_disk_done(Time{}, disk.complete_at(0));
     CHECK(truth.hard_state(1, PartitionId{}) == vote);
@@ -237,10 +236,12 @@ TEST_CASE("disk truth: an installed base replaces a log that has truncated its l
     log->store(HardState{Term{1}, broker::BrokerId{1}});
     Bytes const payload(30'000);  // a start copies a small segment whole
     for (std::uint64_t index = 1; index <= 4; ++index) {
+        if (index == 4) {
+            restart();  // begins a new segment
+        }
         log->append(Time{}, LogIndex{index}, Term{1}, false, payload);
         complete_all();
     }
-    restart();  // copies the last group into a new segment
     REQUIRE(truth.files(1, PartitionId{}).segments.back().header.first_index == LogIndex{4});
     log->truncate(Time{}, LogIndex{2}, Term{1});
     complete_all();
@@ -257,61 +258,6 @@ TEST_CASE("disk truth: an installed base replaces a log that has truncated its l
         }
     }
     CHECK(restart() == LogIndex{3});
-}
-
-namespace {
-
-/// A segment file with one entry.
-Bytes segment_with(SegmentId id, LogIndex index) {
-    wal::SegmentHeader header;
-    header.segment = id;
-    header.first_index = index;
-    Bytes content = wal::encode_segment_header(header);
-    std::uint64_t const at = content.size();
-    wal::FrameHeader frame;
-    frame.flags = wal::frame_entry;
-    frame.index = index;
-    frame.previous = wal::segment_header_crc(content);
-    wal::encode_frame(content, frame, Bytes(10), id, at);
-    return content;
-}
-
-}  // namespace
-
-TEST_CASE("disk truth: a segment that is reopened to be synced stays what it is", "[sim]") {
-    DiskTruth truth{1, 1};
-    std::string const name = wal::segment_name(PartitionId{}, SegmentId{1});
-    Bytes const content = segment_with(SegmentId{1}, LogIndex{1});
-    constexpr std::uint32_t inode = 3;
-    truth.file_created(1, inode, name);
-    truth.written(1, inode, 0, content);
-    for (bool const durably : {false, true}) {
-        truth.linked(1, inode, name, durably);
-    }
-    REQUIRE(truth.written_log(1, PartitionId{}).last_index() == LogIndex{1});
-    REQUIRE(truth.durable_log(1, PartitionId{}).last_index() == LogIndex{0});
-
-    truth.file_reopened(1, inode, name);
-    truth.durable(1, inode, 0, content);
-
-    CHECK(truth.written_log(1, PartitionId{}).last_index() == LogIndex{1});
-    CHECK(truth.durable_log(1, PartitionId{}).last_index() == LogIndex{1});
-}
-
-TEST_CASE("disk truth: a recycled segment takes its new header after a failed write", "[sim]") {
-    DiskTruth truth{1, 1};
-    std::string const old_name = wal::segment_name(PartitionId{}, SegmentId{1});
-    Bytes const old_content = segment_with(SegmentId{1}, LogIndex{7});
-    constexpr std::uint32_t inode = 3;
-    truth.file_created(1, inode, old_name);
-    truth.written(1, inode, 0, old_content);
-    truth.file_reopened(1, inode, old_name);
-
-    truth.written(1, inode, 0, old_content);  // what the file holds after the failed write
-    truth.written(1, inode, 0, segment_with(SegmentId{2}, LogIndex{1}));
-    truth.linked(1, inode, wal::segment_name(PartitionId{}, SegmentId{2}), false);
-
-    CHECK(truth.written_log(1, PartitionId{}).last_index() == LogIndex{1});
 }
 
 }  // namespace brokersim

@@ -114,17 +114,16 @@ TEST_CASE("loss ledger: damage within the budget excuses the copy and no leader"
 TEST_CASE("loss ledger: damage beyond the budget excuses leaders too, once", "[sim]") {
     LossyReplica replica{broker::Durability::fsync};
     replica.write_entry(Term{3}, true);
-    replica.losses.excuse_next_loss(1);
+    replica.losses.disk(1).next_power_loss = true;
 
     replica.disk.disk.files().replace(DiskImage{});
 
     CHECK(replica.reason() == LossReason::beyond_budget);
     CHECK(replica.may_lack(LossLedger::any_term));
-    CHECK(!replica.losses.next_loss_is_excused(1));
+    CHECK(!replica.losses.disk(1).next_power_loss);
 }
 
-TEST_CASE("loss ledger: damage beyond the budget excuses what recovery takes for a torn end",
-          "[sim]") {
+TEST_CASE("loss ledger: damage beyond the budget excuses what recovery gives up", "[sim]") {
     bool const expected = GENERATE(true, false);
     LossyReplica replica{broker::Durability::fsync};
     replica.write_entry(Term{3}, true);
@@ -138,7 +137,8 @@ TEST_CASE("loss ledger: damage beyond the budget excuses what recovery takes for
     (void)replica.disk.crash_process();
     replica.boot();
 
-    CHECK(replica.reason() == (expected ? std::optional{LossReason::beyond_budget} : std::nullopt));
+    CHECK(replica.reason() == LossReason::under_repair);
+    CHECK(replica.may_lack(LossLedger::any_term) == expected);
 }
 
 TEST_CASE("loss ledger: a reverted disk is damaged until it holds the committed entries again",

@@ -45,7 +45,7 @@ struct LookedUp : WatchedCluster {
     /// Whether B17 accepts this answer to a request that arrived now, unless the tag says
     /// otherwise.
     bool accepts(std::int64_t asked_ms, std::int64_t offset, std::int64_t timestamp_ms,
-                 RequestTag tag = {}, std::uint32_t host = 1, bool read_index = false) {
+                 RequestTag tag = {}, std::uint32_t host = 1) {
         tag.kind = RequestKind::list_offsets;
         tag.correlation_id = 1;
         tag.version = epoch ? 4 : 2;
@@ -59,8 +59,7 @@ struct LookedUp : WatchedCluster {
         topic.partitions.push_back(
             {0, protocol::KafkaError::none, timestamp_ms, Offset{offset}, epoch.value_or(-1)});
         Violations own;
-        broker::Tuning tuning;
-        tuning.raft.read_index = read_index;
+        broker::Tuning const tuning;
         EventStream{{topics(), tuning, model, own, nullptr, &times}, model}.on_response(
             host, node(host), tag, payload_of(response, tag.version));
         return std::none_of(own.list().begin(), own.list().end(),
@@ -80,7 +79,7 @@ TEST_CASE("B17: only the first record at or after a time is right", "[sim]") {
         std::int64_t offset;
         std::int64_t timestamp_ms;
     };
-    constexpr std::array right = {Row{timestamp_earliest, 0, -1},
+    constexpr std::array right = {Row{timestamp_earliest, 1, -1},
                                   Row{timestamp_latest, 5, -1},
                                   Row{0, 1, 10},
                                   Row{10, 1, 10},
@@ -113,10 +112,10 @@ TEST_CASE("B17: a deleted record is right only if the request came before", "[si
     CHECK(cluster.accepts(timestamp_earliest, 3, -1));
     CHECK(cluster.accepts(0, 3, 20));
     CHECK(cluster.accepts(21, 4, 40));
-    CHECK_FALSE(cluster.accepts(timestamp_earliest, 0, -1));
+    CHECK_FALSE(cluster.accepts(timestamp_earliest, 1, -1));
     CHECK_FALSE(cluster.accepts(0, 1, 10));
     CHECK_FALSE(cluster.accepts(21, 2, 30));
-    CHECK(cluster.accepts(timestamp_earliest, 0, -1, earlier));
+    CHECK(cluster.accepts(timestamp_earliest, 1, -1, earlier));
     CHECK(cluster.accepts(0, 1, 10, earlier));
     CHECK(cluster.accepts(0, 3, 20, earlier));
     CHECK_FALSE(cluster.accepts(0, 2, 30, earlier));
@@ -149,10 +148,9 @@ TEST_CASE("B17: a replaced leader may answer by what it knew, unless it has to a
     tag.acked_floor = 6;
     tag.acked_epoch = 9;  // of a later leader than the one that answers
 
-    CHECK(cluster.accepts(41, -1, -1, tag, 3));
     CHECK_FALSE(cluster.accepts(41, 4, 40, tag, 3));
-    CHECK_FALSE(cluster.accepts(41, -1, -1, tag, 3, true));
-    CHECK(cluster.accepts(41, 5, 50, tag, 3, true));
+    CHECK_FALSE(cluster.accepts(41, -1, -1, tag, 3));
+    CHECK(cluster.accepts(41, 5, 50, tag, 3));
 }
 
 TEST_CASE("B17: nothing is said of records whose timestamps are unknown", "[sim]") {
@@ -172,7 +170,7 @@ TEST_CASE("B17: an offset has the epoch of its record, and the end that of the l
     log.epoch = GENERATE(-1, 1, 2, 3);
 
     CHECK(log.accepts(40, 4, 40) == (log.epoch == 1));
-    CHECK(log.accepts(timestamp_earliest, 0, -1) == (log.epoch == 1));
+    CHECK(log.accepts(timestamp_earliest, 1, -1) == (log.epoch == 1));
     CHECK(log.accepts(timestamp_latest, log.replica(1).high_watermark().value(), -1) ==
           (log.epoch == 2));
     CHECK(log.accepts(41, -1, -1) == (log.epoch == -1));

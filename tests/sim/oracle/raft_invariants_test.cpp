@@ -18,7 +18,7 @@ struct VoteDisk : WatchedCluster {
     void durable(std::uint64_t term, std::uint32_t vote) {
         sequence += 2;
         wal::HardStateSlot const slot{sequence, HardState{Term{term}, BrokerId{vote}}, 1, {}};
-        truth.durable(1, 100, 0, wal::encode_hard_state_slot(slot));
+        truth.durable(1, 100, 0, wal::encode_hard_state(slot));
         stream.publish(DiskChanged{{1, partition(), {}}});
     }
     std::uint64_t sequence = 1000;  // newer than what the node itself wrote

@@ -1,5 +1,5 @@
 // Tests of the log that a node recovers from its disk.
-#include "sim/oracle/disk/proven_frames.h"
+#include "sim/oracle/disk/log_places.h"
 #include "tests/sim/oracle/watched_cluster.h"
 
 #include <fmt/core.h>
@@ -97,8 +97,8 @@ TEST_CASE("R24: a start that was interrupted may have left its damage to the nex
         cluster.produce(1, "a");
         cluster.settle();
         if (is_second) {
-            cluster.stream.publish(ProcessStarting{
-                1, [](std::uint32_t, std::uint64_t, std::uint64_t) { return true; }});
+            Unreadable const all = [](std::uint32_t, std::uint64_t, std::uint64_t) { return true; };
+            cluster.stream.publish(ProcessStarting{1, all, all});
         }
         // As if it had removed what was unreadable: a log without its beginning remains.
         DiskImage image = cluster.disk(1).files().image();
@@ -114,22 +114,21 @@ TEST_CASE("R24: a start that was interrupted may have left its damage to the nex
     }
 }
 
-TEST_CASE("B16: an interrupted start may have cut a damaged last group as torn", "[sim]") {
+TEST_CASE("B16: an interrupted start does not hide a damaged last group", "[sim]") {
     std::size_t const operations = GENERATE(range<std::size_t>(0, 24));
     WatchedCluster cluster{0, 1, 1};
     cluster.elect(1);
     cluster.produce(1, "a");
     cluster.settle();
-    FrameSpan const last = unproven_frames(cluster.truth.files(1, PartitionId{0})).at(0);
+    FrameSpan const last = durable_frames(cluster.truth.files(1, PartitionId{0})).back();
     cluster.disk(1).faults().damage.show(1, last.inode, last.offset, Bytes(4, std::byte{0x77}));
     cluster.report_damage();
 
     cluster.restart(1, operations);
     cluster.restart(1);
 
-    CHECK(cluster.replica(1).raft().log().last_index() == LogIndex{1});
-    CHECK(cluster.truth.hard_state(1, PartitionId{0}).floor == broker::Term{});
-    CHECK_FALSE(cluster.fired("B16"));  // R17 may fire, since no fault has booked the loss
+    CHECK(cluster.truth.hard_state(1, PartitionId{0}).floor != broker::Term{});
+    CHECK_FALSE(cluster.fired("B16"));
 }
 
 TEST_CASE("B16: a quarantined segment is readable again, but later ones are not", "[sim]") {

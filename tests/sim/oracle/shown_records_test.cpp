@@ -172,13 +172,11 @@ TEST_CASE("B6: after an acknowledgement no later epoch shows a smaller watermark
     CHECK(bench.fired_all() == "B6");
 }
 
-TEST_CASE("B6: with read index no ListOffsets is stale, whichever broker answers", "[sim]") {
-    bool const read_index = GENERATE(false, true);
+TEST_CASE("B6: no ListOffsets is stale, whichever broker answers", "[sim]") {
     std::int64_t const latest = GENERATE(1, 2);
     bool const is_shown = GENERATE(false, true);
     Answering bench;
     broker::Tuning tuning;
-    tuning.raft.read_index = read_index;
     EventStream stream{bench.evidence(tuning), bench.model};
     RequestTag tag{RequestKind::list_offsets, 1, 2};
     // A leader of a later epoch has shown more than this leader, which does not know of it.
@@ -191,7 +189,7 @@ TEST_CASE("B6: with read index no ListOffsets is stale, whichever broker answers
 
     stream.on_response(1, bench.node(1), tag, payload_of(response, 2));
 
-    CHECK(bench.fired("B6") == (read_index && latest == 1));
+    CHECK(bench.fired("B6") == (latest == 1));
 }
 
 TEST_CASE("B11: a later request sees a lower log start; an earlier one may", "[sim]") {

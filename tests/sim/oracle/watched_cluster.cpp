@@ -8,9 +8,18 @@ namespace brokersim::test {
 
 using broker::TopicConfig;
 
+namespace {
+
+/// Offsets begin at 1, so that no rule passes by taking a count for an offset.
+TopicConfig orders(std::uint32_t replicas) {
+    return {.name = "orders", .replication_factor = replicas, .first_offset = broker::Offset{1}};
+}
+
+}  // namespace
+
 WatchedCluster::WatchedCluster(std::uint32_t clustered, std::uint32_t islands,
                                std::uint32_t judged_replicas, std::uint64_t judged_bytes)
-    : judged_topics_{{TopicConfig{"orders", 1, judged_replicas, 0}}, clustered + islands},
+    : judged_topics_{{orders(judged_replicas)}, clustered + islands},
       model{judged_topics_, {}},
       stream{evidence({.broker = {.retention_bytes = judged_bytes}}), model} {
     for (std::uint32_t host = 1; host <= clustered + islands; ++host) {
@@ -18,8 +27,7 @@ WatchedCluster::WatchedCluster(std::uint32_t clustered, std::uint32_t islands,
         fresh->clustered = host <= clustered;
         std::uint32_t const brokers = fresh->clustered ? clustered : 1;
         broker::BrokerId const id{fresh->clustered ? host : 1};
-        fresh->topics = std::make_unique<broker::Topics>(
-            std::vector{TopicConfig{"orders", 1, brokers, 0}}, brokers);
+        fresh->topics = std::make_unique<broker::Topics>(std::vector{orders(brokers)}, brokers);
         fresh->disk = std::make_unique<ManualDisk>(host, host, truth);
         fresh->name = host;
         fresh->network.disk = &fresh->disk->disk;
@@ -33,19 +41,18 @@ void WatchedCluster::boot(std::uint32_t host, std::size_t operations) {
     Machine& machine = this->machine(host);
     broker::Tuning tuning;
     tuning.wal.group_window = Duration{};
-    tuning.broker.count_records = false;  // so that the rules meet control batches, too
     machine.node = std::make_unique<broker::Node>(
         broker::NodeConfig{{broker::ClusterId{1}, machine.id, broker::DiskUuid{machine.id.value()}},
                            machine.topics.get(),
                            tuning,
-                           host},
+                           machine.id.value()},
         machine.disk->disk, machine.network);
     VirtualDisk& disk = machine.disk->disk;
     auto const unreadable = [&disk](std::uint32_t inode, std::uint64_t begin, std::uint64_t end) {
         return disk.faults().damage.is_damaged(inode, begin, end);
     };
-    stream.publish(
-        ProcessStarting{machine.name, damage_met_ ? Unreadable{unreadable} : Unreadable{}});
+    Unreadable const damage = damage_met_ ? Unreadable{unreadable} : Unreadable{};
+    stream.publish(ProcessStarting{machine.name, damage, damage});
     if (shown_ != nullptr) {
         machine.disk->disk.files().replace(*std::exchange(shown_, nullptr));
     }

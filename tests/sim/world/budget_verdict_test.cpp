@@ -27,22 +27,24 @@ constexpr Damage damages[] = {
     {R"("do": "wipe")", "detectable damage of n2 by more"},
     // No quorum is left that could add it again.
     {R"("do": "replace", "may_miss": true)", "detectable damage of n2 by more", true},
-    {R"("do": "lost_write", "args": {"lost_at": "tail"})", "silent loss of n2 by more"},
+    {R"("do": "lost_write", "args": {"lost_at": "tail"})", "detectable damage of n2 by more"},
     {R"("do": "stale_image", "for": "1s")", "silent loss of n2 by more"},
     {R"("do": "lost_fsync", "for": "3s", "args": {"then_power": true})",
      "silent loss of n2 by syncs that lied"},
 };
 
-constexpr const char* one = R"({"id": "one", "at": "1s", "do": "sector_error", "target": "n1"},)";
+/// With this seed it hits all copies of the hard state, which is permanent.
+constexpr const char* one = R"({"id": "one", "at": "1s", "do": "bit_rot", "target": "n1",
+                                "args": {"damage_at": "hard_state"}},)";
+constexpr std::uint64_t lasting_seed = 2;
 
-/// Without a mirror, damage to the hard state is permanent.
 Scenario struck(const std::string& before, const Damage& damage, const std::string& limits) {
     return test::written_scenario(
         "struck",
         R"({"format": 1, "name": "struck", "why": "A test.", "extends": "base-three-brokers.json",
         "cluster": {"topics": [{"name": "orders", "partitions": 1, "replication_factor": 3}]},
         "workload": {"messages": 400, "rate": "100/s"}, "run": {"virtual_time": "8s"},
-        "tuning": {"wal.mirror_hard_state": false}, "faults": {"script": [)" +
+        "faults": {"script": [)" +
             before + R"({"id": "more", "at": "2s", "target": "n2", )" + damage.what +
             R"(}], "limits": {)" + limits + "}}}");
 }
@@ -65,7 +67,7 @@ TEST_CASE("budget: damage beyond what a correct broker survives is refused, and 
     auto const damage = GENERATE(from_range(std::begin(damages), std::end(damages)));
     INFO(damage.what);
 
-    RunResult const run = run_once(struck(one, damage, ""), 1);
+    RunResult const run = run_once(struck(one, damage, ""), lasting_seed);
 
     CHECK(run.verdict == (damage.missable ? RunVerdict::pass : RunVerdict::void_run));
     CHECK(run.faults.back().fate != ElementFate::effective);
@@ -81,7 +83,8 @@ TEST_CASE("budget: allowed excess damage is in every report, and excuses nothing
     RunOptions options;
     options.history_json = &history;
 
-    RunResult const run = run_once(struck(one, damage, R"("budget": "beyond")"), 1, options);
+    RunResult const run =
+        run_once(struck(one, damage, R"("budget": "beyond")"), lasting_seed, options);
 
     CHECK(run.verdict == RunVerdict::pass);
     CHECK(run.violations.empty());
@@ -110,7 +113,7 @@ TEST_CASE("budget: a second disk may never lose its votes", "[budget]") {
 TEST_CASE("budget: a lack of progress is excused by the damage that caused it", "[budget]") {
     Damage const rot{R"("do": "bit_rot")", ""};
 
-    RunResult const run = run_once(struck(one, rot, R"("budget": "beyond")"), 1);
+    RunResult const run = run_once(struck(one, rot, R"("budget": "beyond")"), lasting_seed);
 
     REQUIRE(run.excuses.size() == 1);
     CHECK(run.excuses.front().find("n1: one") != std::string::npos);
