@@ -55,6 +55,7 @@ public:
     void on(const ReplicaStepped& e) {
         LogIndex const synced = e.replica.wal().progress().flushed();
         counted_[e] = synced == installed_[e] ? LogIndex{} : synced;
+        served_in_[e] = e.raft().term();
     }
     void on(const Installing& e) { installed_[e] = e.raft().log().start(); }
 
@@ -66,7 +67,9 @@ public:
         found.awaited = false;
         HardState const now = e.raft().ballot().hard_state();
         bool const has_new_floor = now.floor != Term{} && now.floor >= found.state.term;
-        End const due = found.damaged && has_new_floor ? found.owed : found.unless_reported;
+        // The floor of an earlier start still reports the damage if no process has served since.
+        bool const reports = has_new_floor || (now.floor != Term{} && now.floor >= served_in_[e]);
+        End const due = found.damaged && reports ? found.owed : found.unless_reported;
         bool const has_log =
             due.index <= e.log().last_index() && e.log()[due.index].chain == due.chain;
         require(
@@ -152,6 +155,7 @@ private:
     PerReplica<Found> found_{topics_};
     PerReplica<LogIndex> installed_{topics_};
     PerReplica<LogIndex> counted_{topics_};  // as synced, by the last process that served
+    PerReplica<Term> served_in_{topics_};    // the last term of that process
     std::vector<End> synced_{model_.partitions.size()};  // during a power loss
 };
 
