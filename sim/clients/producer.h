@@ -91,6 +91,7 @@ public:
     void rely_on(const BrokerMemory& memory) {
         memory_ = memory;
         history_.allow_copies(memory.copies);
+        history_.allow_overtaking(memory.accepts_any_sequence);
     }
     /// Ends the current pause and disables further ones. Called when the faults are over.
     void end_pauses();

@@ -55,10 +55,11 @@ void SendHistory::on_send(Time now, std::uint32_t partition, const ProducerBatch
                                     messages_of(partition, batch, -1), fields);
 }
 
-bool SendHistory::track_straggler(std::uint32_t partition, const ProducerBatch& batch) {
+bool SendHistory::track_straggler(std::uint32_t partition, const ProducerBatch& batch,
+                                  reports::OpType outcome) {
     std::tuple const name{partition, batch.pid, batch.epoch};
     if (batch.may_straggle && batch.base_sequence == 0) {
-        stragglers_.try_emplace(name);
+        stragglers_.try_emplace(name, Straggler{outcome == reports::OpType::ok});
     }
     auto const straggler = stragglers_.find(name);
     if (straggler == stragglers_.end()) {
@@ -71,10 +72,12 @@ bool SendHistory::track_straggler(std::uint32_t partition, const ProducerBatch& 
     return batch.ordinal < first_unretried;
 }
 
-bool SendHistory::may_follow_later_epoch(std::uint32_t partition,
-                                         const ProducerBatch& batch) const {
-    return copies_ == Copies::of_first_in_any_epoch &&
-           stragglers_.contains({partition, batch.pid, batch.epoch});
+bool SendHistory::may_follow_later_batches(std::uint32_t partition,
+                                           const ProducerBatch& batch) const {
+    auto const straggler = stragglers_.find({partition, batch.pid, batch.epoch});
+    return straggler != stragglers_.end() &&
+           (copies_ == Copies::of_first_in_any_epoch ||
+            (may_overtake_ && !straggler->second.is_acknowledged));
 }
 
 void SendHistory::on_outcome(Time now, std::uint32_t partition, const ProducerBatch& batch,
@@ -83,14 +86,14 @@ void SendHistory::on_outcome(Time now, std::uint32_t partition, const ProducerBa
     fields.attempts = std::max<std::uint32_t>(batch.attempts, 1);
     std::int64_t const with_first =
         std::int64_t{config_.max_in_flight} * std::int64_t{config_.batch_records};
-    bool const follows_straggler = track_straggler(partition, batch);
+    bool const follows_straggler = track_straggler(partition, batch, outcome);
     if (follows_straggler || copies_ == Copies::of_any || batch.may_be_copied ||
         (copies_ != Copies::of_none && batch.base_sequence < with_first)) {
         fields.max_copies = fields.attempts;
     } else if (batch.identities_maybe_stored > 1) {
         fields.max_copies = batch.identities_maybe_stored;
     }
-    if (outcome == reports::OpType::info && may_follow_later_epoch(partition, batch)) {
+    if (outcome == reports::OpType::info && may_follow_later_batches(partition, batch)) {
         fields.idempotent = reports::Choice::no;
         fields.max_copies = std::max<std::uint32_t>(fields.max_copies, 1);
     }

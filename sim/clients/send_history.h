@@ -93,6 +93,8 @@ public:
     /// Declares which batches may legally be stored once per attempt, although the producer is
     /// idempotent.
     void allow_copies(Copies copies) { copies_ = copies; }
+    /// Declares that a broker lets an unknown producer begin at any sequence.
+    void allow_overtaking(bool is_allowed) { may_overtake_ = is_allowed; }
     void on_send(Time now, std::uint32_t partition, const ProducerBatch& batch);
     /// base_offset: where the batch was stored, if the broker said so; else -1.
     void on_outcome(Time now, std::uint32_t partition, const ProducerBatch& batch,
@@ -102,13 +104,13 @@ private:
     /// Whether delayed requests can store this batch again after a late batch of sequence 0 (a
     /// Straggler) has restarted the producer's sequence at the broker. Such a replay stops at the
     /// first batch that was never retried. Call once for each outcome.
-    bool track_straggler(std::uint32_t partition, const ProducerBatch& batch);
-    /// Whether this batch may be stored after batches of a later epoch, so that its sequence proves
-    /// no order. A broker that forgets a producer forgets its epoch too, and then accepts a
-    /// Straggler of an earlier epoch and the delayed attempts that follow it. Call after
-    /// track_straggler().
-    [[nodiscard]] bool may_follow_later_epoch(std::uint32_t partition,
-                                              const ProducerBatch& batch) const;
+    bool track_straggler(std::uint32_t partition, const ProducerBatch& batch,
+                         reports::OpType outcome);
+    /// Whether a Straggler and the delayed attempts that follow it may be stored after later
+    /// batches, so that their sequences prove no order. That takes a broker that has forgotten the
+    /// producer's epoch, or that lets a later batch come first. Call after track_straggler().
+    [[nodiscard]] bool may_follow_later_batches(std::uint32_t partition,
+                                                const ProducerBatch& batch) const;
     /// The messages of a batch as history operations; valid until the next call. base_offset: the
     /// offset of the first message, or -1.
     [[nodiscard]] std::span<const reports::SendMop> messages_of(std::uint32_t partition,
@@ -120,9 +122,11 @@ private:
     std::uint32_t client_;
     std::uint32_t producer_;
     Copies copies_ = Copies::of_none;
+    bool may_overtake_ = false;
     /// A batch of sequence 0 in a delayed request, which may arrive after the broker has expired
     /// the producer's state.
     struct Straggler {
+        bool is_acknowledged = false;
         /// The ordinal of the first batch of this epoch that was never retried.
         std::uint32_t first_unretried = UINT32_MAX;
     };
