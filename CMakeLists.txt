@@ -56,6 +56,7 @@ find_package(CLI11 2 REQUIRED)
 find_package(SQLite3 3.40 REQUIRED)
 find_path(PCG_INCLUDE_DIR pcg_random.hpp REQUIRED)
 find_library(CSV_LIBRARY csv REQUIRED)
+find_library(RE2_LIBRARY re2 REQUIRED)
 # The codecs of Kafka's record batches. Not every system has CMake packages for them.
 find_package(ZLIB REQUIRED)
 find_library(SNAPPY_LIBRARY snappy REQUIRED)

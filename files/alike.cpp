@@ -280,12 +280,12 @@ struct Forms {
         }
         add_json(inside);
         add_number(inside);
+        add_date(inside);
         std::string const marked = with_question_marks(inside);
         if (marked.find('?') != marked.npos) {
-            bool const is_lossy =
-                inside.find('?') != inside.npos || inside.find("\ufffd") != inside.npos;
-            has.push_back((is_lossy ? "lossy " : "whole ") + marked);
-            seeks.push_back((is_lossy ? "whole " : "lossy ") + marked);
+            bool const is_lossy = inside.find('?') != inside.npos ||
+                                  inside.find("\ufffd") != inside.npos || !is_utf8(inside);
+            add_pair(is_lossy, "marked " + marked);
         }
     }
 
@@ -296,6 +296,32 @@ private:
     void add(const std::string& form) {
         has.push_back(form);
         seeks.push_back(form);
+    }
+
+    /// A form that only a changed text and an unchanged one share.
+    void add_pair(bool is_changed, const std::string& form) {
+        has.push_back((is_changed ? "changed " : "original ") + form);
+        seeks.push_back((is_changed ? "original " : "changed ") + form);
+    }
+
+    /// Spreadsheets make dates of texts such as 3-1 and MARCH1. The locale decides which date.
+    void add_date(std::string_view text) {
+        constexpr std::array dates{"9-aaa", "9. aaa", "9-aaa-9", "aaa 9",
+                                   "9/9/9", "9.9.9",  "9:9:9"};
+        constexpr std::array originals{"9-9",   "9/9",  "9.9",   "9:9",
+                                       "9-9-9", "aaa9", "aaaa9", "aaaaa9"};
+        constexpr std::size_t bytes_max = 12;
+        std::string shape;
+        for (char const c : text.substr(0, bytes_max)) {
+            char const kind = is_digit(c)                                        ? '9'
+                              : std::isalpha(static_cast<unsigned char>(c)) != 0 ? 'a'
+                                                                                 : c;
+            shape.append(kind == '9' && shape.ends_with('9') ? 0 : 1, kind);
+        }
+        bool const is_date = std::ranges::count(dates, shape) > 0;
+        if (text.size() <= bytes_max && (is_date || std::ranges::count(originals, shape) > 0)) {
+            add_pair(is_date, "date");
+        }
     }
 
     void add_text(std::string_view text) {
@@ -328,12 +354,13 @@ private:
             return;
         }
         add(fmt::format("number {}", number));
+        if (constexpr double shown_exactly = 1e11; number >= shown_exactly) {
+            add_pair(text.find("E+") != text.npos, fmt::format("{:.5E}", number));
+        }
         if (text.size() > exact_digits && text.find_first_not_of("0123456789") == text.npos) {
             std::string const begin =
                 fmt::format("{} of {}", text.substr(0, exact_digits), text.size());
-            bool const is_round = text.find_first_not_of('0', exact_digits) == text.npos;
-            has.push_back((is_round ? "round " : "exact ") + begin);
-            seeks.push_back((is_round ? "exact " : "round ") + begin);
+            add_pair(text.find_first_not_of('0', exact_digits) == text.npos, begin);
         }
     }
 };

@@ -43,8 +43,8 @@ inline constexpr std::array all_quotes{Quotes{"\"", "\""},
 std::string_view unquoted(std::string_view text);
 
 /// Finds a text of each list that a program has probably made from one text: by a change that
-/// folded() undoes, by quotes, escapes or another encoding, or by rounding a number. first, second:
-/// texts that only this list has.
+/// folded() undoes, by quotes, escapes or another encoding, by rounding a number, or by making a
+/// date. first, second: texts that only this list has.
 std::optional<std::pair<std::string_view, std::string_view>> find_alike(
     const std::vector<std::string_view>& first, const std::vector<std::string_view>& second);
 

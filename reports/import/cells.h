@@ -5,7 +5,6 @@
 #include <optional>
 #include <string>
 #include <string_view>
-#include <vector>
 
 namespace brokersim::reports::lists {
 
@@ -25,7 +24,6 @@ struct PartitionCell {
 /// The meaning of an answer cell, taken by itself.
 enum class Word : std::uint8_t {
     stored,
-    sent,  // counts as stored, unless its column also has words such as "acked"
     failed,
     aborted,  // the transaction was aborted
     yes,
@@ -40,10 +38,7 @@ enum class Word : std::uint8_t {
 /// number.
 [[nodiscard]] bool is_placeholder(std::string_view cell);
 
-/// Splits a text that folded() has normalised into its words.
-[[nodiscard]] std::vector<std::string> words_in(std::string_view text);
-/// vocabulary: a space-separated list of words.
-[[nodiscard]] bool is_in(std::string_view vocabulary, std::string_view word);
-[[nodiscard]] bool contains_any(std::string_view text, std::string_view vocabulary);
+/// The words of a text, with one blank between them and no punctuation.
+[[nodiscard]] std::string words_in(std::string text);
 
 }  // namespace brokersim::reports::lists

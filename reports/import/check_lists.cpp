@@ -1,44 +1,165 @@
-// Judges the two lists in every plausible interpretation, and asks the user if verdicts differ.
+// Reads the two lists, judges them, and prints the verdict or a question.
 #include "reports/import/check_lists.h"
 
+#include "broker_core/base/append_text.h"
 #include "files/alike.h"
 #include "files/escape.h"
 #include "files/installation.h"
 #include "files/text_input.h"
-#include "reports/import/list_report.h"
+#include "reports/import/questions.h"
 #include "reports/judge/check_exit.h"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <iostream>
-#include <map>
 
 namespace brokersim::reports::lists {
 namespace {
 
+using broker::append_text;
 using Outcome = tl::expected<ListVerdict, Question>;
 
-Source source_of(const ListArgument& list, std::string_view text) {
-    Source source{text, list.format, list.columns};
-    const auto& columns = list.columns.columns;
-    if (!columns.empty() && columns.front().name.empty()) {
-        source.format.columns = columns.size();
-        source.format.value_column = static_cast<std::size_t>(
-            std::ranges::find(columns, Role::value, &ColumnRole::role) - columns.begin());
+/// The readings that fit a list, or the misfit that came furthest.
+tl::expected<std::vector<List>, Question> readings_of(const std::vector<Parsed>& all,
+                                                      const ListArgument& list, Side side) {
+    std::vector<List> lists;
+    Misfit furthest;
+    for (const auto& [format, table, source] : all) {
+        auto reading =
+            table ? reading_of(*table, format, list.columns, side) : tl::unexpected{table.error()};
+        if (reading) {
+            reading->is_named |= list.format.name == "lines";
+            lists.push_back({std::move(*reading), &*table});
+        } else if (auto const [line, why] = reading.error();
+                   furthest.text.empty() || line > furthest.line) {
+            furthest = {line,
+                        fmt::format("the {} list does not fit the format {}: {}{}",
+                                    side == Side::sent ? "first" : "second", shell_quoted(format),
+                                    line == 0 ? "" : fmt::format("line {}: ", line), why)};
+        }
     }
-    return source;
+    if (lists.empty()) {
+        return tl::unexpected{Question{.text = furthest.text, .asks_formats = true}};
+    }
+    return lists;
 }
 
-std::string command_for(const ListCheck& check, const ReadingPair& pair) {
-    const Assumptions& known = check.known;
+/// The sorted hashes of a list's messages.
+std::vector<std::size_t> hashes_of(const List& list) {
+    std::vector<std::size_t> hashes;
+    if (auto const column = list.reading.column_of(Role::value)) {
+        std::ranges::transform(list.table->columns[*column].cells, std::back_inserter(hashes),
+                               std::hash<std::string_view>{});
+    }
+    std::ranges::sort(hashes);
+    return hashes;
+}
+
+/// The messages of the first readings that have the most of them in common.
+tl::expected<Lists, Question> matching(const std::vector<List>& sent,
+                                       const std::vector<List>& received) {
+    std::pair best{&sent.front(), &received.front()};
+    std::size_t most = 0;
+    for (std::size_t i = 0; i < sent.size() * received.size() && sent.size() + received.size() > 2;
+         ++i) {
+        std::pair const next{&sent[i / received.size()], &received[i % received.size()]};
+        std::vector<std::size_t> common;
+        std::ranges::set_intersection(hashes_of(*next.first), hashes_of(*next.second),
+                                      std::back_inserter(common));
+        best = common.size() > most ? next : best;
+        most = std::max(most, common.size());
+    }
+    return read_messages(*best.first, *best.second);
+}
+
+/// The first affected messages, as "a, b, c and 7 more". Numbers are sorted numerically.
+std::string first_values(const Judgement& judgement, Code code) {
+    constexpr std::size_t most = 10;
+    std::vector<std::string> values;
+    judgement.for_each(code, [&](const Finding& finding) {
+        values.push_back(finding.field("value")->values.front().text);
+    });
+    std::ranges::sort(values, {}, [](const std::string& text) {
+        return std::tuple{!is_digits(text), is_digits(text) ? text.size() : 0,
+                          std::string_view{text}};
+    });
+    std::size_t const count = values.size();
+    values.resize(std::min(count, most));
+    std::ranges::transform(values, values.begin(), visible_excerpt);
+    return fmt::format("{}{}", fmt::join(values, ", "),
+                       count > most ? fmt::format(" and {} more", count - most) : "");
+}
+
+/// How to find out whether missing messages are lost.
+std::string advice_on_unseen(const ListCheck& check, const ListVerdict& verdict) {
+    std::size_t const others =
+        verdict.received_count - verdict.distinct + verdict.judgement.count(Code::phantom);
+    bool const may_count = verdict.received_count == verdict.sent_count && others > 0;
     return fmt::format(
-        "{} check --csv {} {}{}{}{}{}{} {} {}", program_call(), shell_quoted(check.sent.path),
-        shell_quoted(check.received.path), known.is_complete ? " --complete" : "",
-        known.is_idempotent ? " --idempotent" : "", known.is_compacted ? " --compacted" : "",
-        known.is_as_written ? " --as-written" : "",
-        known.is_read_committed ? " --read-committed" : "", pair.sent.options(Side::sent),
-        pair.received.options(Side::received));
+        "no loss is proved: the reader may have begun behind them, or stopped before them\n{}  To "
+        "know it, read the whole topic:\n"
+        "  kcat -b HOST:PORT -C -t TOPIC -o beginning -e -q -f '%p %o %s\\n' -X "
+        "auto.offset.reset=error |\n  {} check --csv {} - --complete {}",
+        may_count ? fmt::format("  The list ends after {} lines, as many as were sent. In a reader "
+                                "that stops at a count,\n  each of the {} repeated or foreign "
+                                "lines takes the place of a missing message\n",
+                                verdict.received_count, others)
+                  : "",
+        program_call(), check.sent.path == "-" ? "SENT" : shell_quoted(check.sent.path),
+        verdict.sent.options(Side::sent));
+}
+
+/// The verdict, how the lists were read, the findings, and what they prove.
+std::string list_report(const ListCheck& check, const ListVerdict& verdict) {
+    const Judgement& judgement = verdict.judgement;
+    auto const acked = static_cast<std::size_t>(judgement.sums.acked);
+    std::string text = fmt::format(
+        "{}\nsent        {}: {}\n  read with {}\nreceived    {}: {} different messages\n  read "
+        "with {}\n",
+        verdict_name(judgement.verdict), verdict.sent_count,
+        verdict.sent.has(Role::answer) || verdict.sent.has(Role::offset)
+            ? fmt::format("{} acknowledged, {} not", acked, verdict.sent_count - acked)
+            : "without answers, so all count as acknowledged",
+        verdict.sent.options(Side::sent), verdict.received_count, verdict.distinct,
+        verdict.received.options(Side::received));
+    for (auto const& [code, words, advice] :
+         std::initializer_list<std::tuple<Code, const char*, std::string>>{
+             {Code::lost_acked, "acknowledged, but not in the log",
+              check.known.is_complete ? "the list is complete, as you say"
+                                      : "the reader got records before and behind them"},
+             {Code::duplicate, "stored more than once", "the producer is idempotent, as you say"},
+             {Code::aborted_read, "received", "their transaction was aborted"},
+             {Code::phantom, "received, but not in the list of what was sent",
+              "the reader also got records of another run or another producer"},
+             {Code::unseen, "acknowledged, but not received", advice_on_unseen(check, verdict)},
+             {Code::duplicate_allowed, "stored more than once",
+              "a retry explains that, unless the producer was idempotent: then add --idempotent"},
+             {Code::received_again, "received more than once",
+              "offsets would tell whether they are stored twice, or delivered twice after a "
+              "rebalance"},
+             {Code::recovered, "received, although not acknowledged",
+              "a send that failed may be stored"},
+             {Code::removed, "not received, and perhaps compacted",
+              "a history with \"record_key\" would tell whether each was replaced"}}) {
+        if (std::size_t const count = judgement.count(code); count > 0) {
+            append_text(text, "{} {}\n  {}: {}\n  {}\n", code_name(code), count, words,
+                        first_values(judgement, code), advice);
+        }
+    }
+    for (const Finding& finding : judgement.anomalies) {
+        if (finding.code > Code::phantom) {
+            append_text(text, "{}\n  {}\n", code_name(finding.code), in_words(finding));
+        }
+    }
+    if (verdict.redelivered > 0) {
+        append_text(text, "{} lines repeat a record at its offset: it was delivered again\n",
+                    verdict.redelivered);
+    }
+    return text + (acked == 0 ? "no message counts as acknowledged, so no loss can be found\n"
+                   : judgement.verdict == Verdict::pass && judgement.count(Code::removed) == 0
+                       ? "every acknowledged message was received once\n"
+                       : "");
 }
 
 tl::expected<std::string, std::string> text_of(const std::string& path) {
@@ -68,8 +189,7 @@ int check_files(const ListCheck& check, CheckOutput output, std::ostream& out, s
             << '\n';
     }
     if (!outcome) {
-        return outcome.error().kind == Question::Kind::transactions ? exit_unsupported
-                                                                    : exit_cannot_judge;
+        return outcome.error().is_about_transactions ? exit_unsupported : exit_cannot_judge;
     }
     if (output == CheckOutput::json) {
         write_json(out, outcome->judgement);
@@ -85,50 +205,16 @@ int check_files(const ListCheck& check, CheckOutput output, std::ostream& out, s
 
 tl::expected<ListVerdict, Question> check_texts(const ListCheck& check, std::string_view sent,
                                                 std::string_view received) {
-    Source const first = source_of(check.sent, sent);
-    Source const second = source_of(check.received, received);
-    auto const pairs = detect(first, second);
-    if (!pairs) {
-        return tl::unexpected{Question{pairs.error()}};
+    std::array const parsed{parse_list(sent, check.sent), parse_list(received, check.received)};
+    auto const first = readings_of(parsed[0], check.sent, Side::sent);
+    auto const second = first ? readings_of(parsed[1], check.received, Side::received) : first;
+    auto lists = second ? matching(*first, *second) : tl::unexpected{second.error()};
+    Outcome outcome =
+        lists ? judge_lists(std::move(*lists), check.known) : tl::unexpected{lists.error()};
+    if (!outcome) {
+        outcome.error().text += choices_text(check, outcome.error(), sent, received);
     }
-    // For each distinct result, the first interpretation of the two lists that gives it.
-    std::map<std::string_view, std::pair<const ReadingPair*, Outcome>> results;
-    constexpr std::string_view misfits = "misfit";
-    constexpr std::string_view unknown_answers = "a question about its answers";
-    bool knows_answers = false;
-    for (const ReadingPair& pair : *pairs) {
-        Outcome outcome = read_messages(first, second, pair).and_then([&](Lists&& lists) {
-            return judge_lists(std::move(lists), check.known);
-        });
-        knows_answers = knows_answers || (outcome && pair.sent.has(Role::answer));
-        std::string_view const result = outcome ? verdict_name(outcome->judgement.verdict)
-                                        : outcome.error().kind == Question::Kind::misfit ? misfits
-                                        : outcome.error().kind == Question::Kind::answers
-                                            ? unknown_answers
-                                            : "a question";
-        results.try_emplace(result, &pair, std::move(outcome));
-    }
-    // Discard interpretations that leave cells unexplained if another one makes sense of the lists.
-    if (knows_answers) {
-        results.erase(unknown_answers);
-    }
-    if (results.size() > 1) {
-        results.erase(misfits);
-    }
-    if (results.size() == 1) {
-        return std::move(results.begin()->second.second);
-    }
-    std::string text =
-        "the lists fit several formats, with different results. Run the command "
-        "that names the right ones:";
-    for (const auto& [result, first_pair] : results) {
-        const ReadingPair& pair = *first_pair.first;
-        text += fmt::format("\n  {}, if the first list has {} and the second {}{}\n    {}", result,
-                            pair.sent.in_words(), pair.received.in_words(),
-                            first_pair.second ? "" : ": " + first_pair.second.error().text,
-                            command_for(check, pair));
-    }
-    return tl::unexpected{Question{std::move(text)}};
+    return outcome;
 }
 
 int run_list_check(const ListCheck& check, CheckOutput output, std::ostream& out,

@@ -1,23 +1,44 @@
 // `brokersim check --csv SENT RECEIVED`: judges a run from lists of sent and received messages.
 //
-// Data flow: formats.h parses a text into tables, columns.h assigns roles to their columns,
-// detection.h picks the plausible pairs of readings, messages.h and verdict.h judge each pair, and
-// list_report.h prints the verdict. If the pairs get different verdicts, `check` gives none and
-// asks the user for the formats.
+// Data flow: formats.h parses each text into a table whose columns have roles (columns.h), and
+// judge_lists() judges their messages. Where that would rest on a guess, it asks (questions.h).
 #pragma once
 
-#include "reports/import/verdict.h"
+#include "reports/import/formats.h"
+#include "reports/import/messages.h"
 #include "reports/judge/check.h"
+#include "reports/judge/finding.h"
 
 #include <iosfwd>
 
 namespace brokersim::reports::lists {
 
-struct ListArgument {
-    std::string path;  // "-": standard input
-    FormatOption format = {};
-    ColumnsOption columns = {};
+/// Facts about the run that only the user knows.
+struct Assumptions {
+    bool is_complete = false;    // the consumer read everything that was written
+    bool is_idempotent = false;  // the producer was idempotent
+    bool is_compacted = false;   // the topic is compacted
+    /// The user vouches that no program altered the lists, so messages that look alike are really
+    /// different.
+    bool is_as_written = false;
+    bool is_read_committed = false;  // the consumer must not get aborted messages
 };
+
+/// The judgement of two lists, with what the report says about them.
+struct ListVerdict {
+    Judgement judgement;
+    Reading sent;
+    Reading received;
+    std::size_t sent_count = 0;
+    std::size_t received_count = 0;
+    std::size_t distinct = 0;     // different messages that were received
+    std::size_t redelivered = 0;  // lines that repeat a record at its offset
+    std::string warning = {};
+};
+
+/// Throws std::logic_error if the judge finds a bug in itself.
+[[nodiscard]] tl::expected<ListVerdict, Question> judge_lists(Lists lists,
+                                                              const Assumptions& known);
 
 struct ListCheck {
     ListArgument sent;

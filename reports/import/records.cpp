@@ -4,11 +4,9 @@
 // keeps its bytes, and its depth costs no stack.
 #include "files/alike.h"
 #include "files/encoding.h"
-#include "reports/import/headings.h"
-#include "reports/import/readers.h"
+#include "reports/import/formats.h"
 
 #include <algorithm>
-#include <cctype>
 #include <charconv>
 
 namespace brokersim::reports::lists {
@@ -16,18 +14,8 @@ namespace {
 
 constexpr std::size_t npos = std::string_view::npos;
 
-enum class Dialect : std::uint8_t { json, python };
-
 bool is_one_of(char c, std::string_view characters) {
     return std::ranges::find(characters, c) != characters.end();
-}
-
-/// The length of the name that begins the text.
-std::size_t name_size(std::string_view text) {
-    const auto* const end = std::ranges::find_if(text, [](char c) {
-        return std::isalnum(static_cast<unsigned char>(c)) == 0 && !is_one_of(c, "_.-");
-    });
-    return static_cast<std::size_t>(end - text.begin());
 }
 
 /// The position of the quote that closes the one at `at`; npos if there is none.
@@ -72,114 +60,42 @@ bool for_each_item(std::string_view items, Visit visit) {
     return true;
 }
 
-bool is_string(std::string_view literal, Dialect dialect) {
-    if (dialect == Dialect::python) {
-        literal =
-            literal.starts_with("bytearray(") ? literal.substr(10, literal.size() - 11) : literal;
-        literal.remove_prefix(literal.starts_with('b') ? 1 : 0);
-    }
-    return !literal.empty() && is_one_of(literal[0], dialect == Dialect::json ? "\"" : "\"'") &&
+bool is_string(std::string_view literal) {
+    literal = literal.starts_with("bytearray(") ? literal.substr(10, literal.size() - 11) : literal;
+    literal.remove_prefix(literal.starts_with('b') ? 1 : 0);
+    return !literal.empty() && is_one_of(literal[0], "\"'") &&
            closing_quote(literal, 0) == literal.size() - 1;
 }
 
-/// Appends {"a": 1}, ["m1", 0], ('m1', 0), Record(offset=0, value=b'm1') or a scalar as a row.
-bool add_record(Table& table, std::string_view record, std::uint32_t line, Dialect dialect) {
-    auto const cell_of = [&](std::string_view literal) {
-        return is_string(literal, dialect) ? decode_string(table, literal)
-               : literal == "null"         ? ""
-                                           : literal;
-    };
-    table.add_row(line);
-    if (is_string(record, dialect) || is_digits(record)) {
-        return table.set("", cell_of(record));
-    }
-    std::size_t const open = name_size(record);
-    std::string const brackets =
-        open + 1 < record.size() ? std::string{record[open], record.back()} : "";
-    bool const is_json = open == 0 && (brackets == "{}" || brackets == "[]");
-    if (!is_json && (dialect == Dialect::json || brackets != "()")) {
-        return false;
-    }
-    return for_each_item(record.substr(open + 1, record.size() - open - 2), [&](auto item) {
-        std::size_t const mark = find_outside(item, brackets == "{}" ? ':' : '=');
-        if (mark >= item.size()) {
-            return brackets != "{}" && table.set("", cell_of(item));
-        }
-        std::string_view const name = trimmed(item.substr(0, mark));
-        return (dialect == Dialect::python || is_string(name, dialect)) &&
-               table.set(cell_of(name), cell_of(trimmed(item.substr(mark + 1))));
-    });
-}
-
-/// The elements of a top-level array [..] or of {"records": [{..}]}; otherwise the document itself,
-/// as one record.
-std::string_view records_in(std::string_view document) {
-    std::string_view array = document;
-    if (document.starts_with('{') && document.ends_with('}')) {
-        for_each_item(document.substr(1, document.size() - 2), [&](std::string_view member) {
-            std::size_t const mark = find_outside(member, ':');
-            std::string_view const value =
-                mark < member.size() ? trimmed(member.substr(mark + 1)) : "";
-            bool const has_records =
-                value.starts_with('[') && trimmed(value.substr(1)).starts_with('{');
-            array = has_records ? value : array;
-            return !has_records;
-        });
-    }
-    return array.starts_with('[') && array.ends_with(']') ? array.substr(1, array.size() - 2)
-                                                          : document;
-}
-
-OrMisfit<Table> read_records(std::string_view text, Dialect dialect) {
+/// Reads NAME=VALUE pairs among other words. A pair for which `is_last` holds takes the rest of its
+/// line.
+OrMisfit<Table> read_pairs_until(std::string_view text,
+                                 const std::function<bool(std::string_view)>& is_last) {
+    // The examples of Kafka's Java client print "offset = 0, ".
+    static const Pattern next_name{R"((?:^|\s)([\w.-]+)(?: = ?|=))"};
     Table table;
     for (Lines lines{text}; lines.next();) {
-        Lines place = lines;
-        std::size_t const end = find_outside(lines.rest(), '\n');
-        std::string_view const document = trimmed(lines.rest().substr(0, end));
-        lines.skip_through(&document.back());
-        bool const is_alone = table.lines.empty() && !Lines{lines}.next();
-        std::string_view const records = is_alone ? records_in(document) : document;
-        std::size_t const rows_before = table.lines.size();
-        bool const fits = end != npos && for_each_item(records, [&](std::string_view record) {
-                              place.skip_through(record.begin());
-                              return add_record(table, record, place.number(), dialect);
-                          });
-        if (!fits || (records.size() == document.size() && table.lines.size() > rows_before + 1)) {
-            return misfit(place.number(), "no whole record, or a field stands twice in it");
+        re2::StringPiece name;
+        for (re2::StringPiece rest{lines.text()}; RE2::FindAndConsume(&rest, next_name, &name);) {
+            if (table.lines.empty() || table.lines.back() != lines.number()) {
+                table.add_row(lines.number());
+            }
+            std::string_view word{rest};
+            if (!is_last(name)) {
+                std::size_t const end = find_outside(word, ' ');
+                word = word.substr(0, end == npos ? word.find(' ') : end);
+            }
+            rest.remove_prefix(word.size());
+            word.remove_suffix(!rest.empty() && (word.ends_with(',') || word.ends_with(';')) ? 1
+                                                                                             : 0);
+            bool const is_quoted = !is_last(name) && is_string(word);
+            if (!table.set(name, is_quoted ? decode_string(table, word) : word)) {
+                return misfit(lines.number(), "a name stands twice, or the line has too many");
+            }
         }
     }
-    return table.has_names ? OrMisfit<Table>{std::move(table)} : take_heading(std::move(table));
-}
-
-/// Appends the words and pairs of a line as a row. Returns the number of pairs; npos if a name
-/// occurs twice.
-std::size_t add_pairs(Table& table, std::string_view line, std::string_view last_name) {
-    std::size_t pairs = 0;
-    for (line = trimmed(line); !line.empty(); line = trimmed(line)) {
-        std::string_view name = line.substr(0, name_size(line));
-        std::string_view rest = line.substr(name.size());
-        // The examples of Kafka's Java client print "offset = 0, ".
-        bool const is_spaced = rest.starts_with(" = ") || rest == " =";
-        rest.remove_prefix(is_spaced ? 1 : 0);
-        // Do not mistake Base64 padding for the = of a pair.
-        bool const is_pair = !name.empty() && rest.starts_with('=') &&
-                             ((rest.size() > 1 && !is_one_of(rest[1], " =")) || role_of_name(name));
-        name = is_pair ? name : "";
-        rest = !is_pair ? line : is_spaced ? trimmed(rest.substr(1)) : rest.substr(1);
-        pairs += is_pair ? 1U : 0U;
-        if (is_pair && name == last_name) {
-            return table.set(name, rest) ? pairs : npos;
-        }
-        std::size_t const end = find_outside(rest, ' ');
-        std::string_view word = rest.substr(0, end == npos ? rest.find(' ') : end);
-        line = rest.substr(word.size());
-        word.remove_suffix(!line.empty() && (word.ends_with(',') || word.ends_with(';')) ? 1 : 0);
-        if (!table.set(name,
-                       is_string(word, Dialect::python) ? decode_string(table, word) : word)) {
-            return npos;
-        }
-    }
-    return pairs;
+    return table.lines.empty() && Lines{text}.next() ? misfit(1, "no line has a NAME=VALUE pair")
+                                                     : OrMisfit<Table>{std::move(table)};
 }
 
 /// Consumes the given number of hexadecimal digits from `text` and returns their value.
@@ -195,7 +111,7 @@ char32_t take_hex(std::string_view& text, std::size_t digits) {
 
 std::string_view decode_string(Table& table, std::string_view literal) {
     std::string_view rest = unquoted(literal);
-    if (rest.find('\\') == npos || !is_string(literal, Dialect::python)) {
+    if (rest.find('\\') == npos || !is_string(literal)) {
         return rest;
     }
     constexpr std::string_view letters = "bfnrt";
@@ -220,38 +136,60 @@ std::string_view decode_string(Table& table, std::string_view literal) {
     return table.keep(text.append(rest));
 }
 
-bool add_json_row(Table& table, std::string_view object, std::uint32_t line) {
-    return object.starts_with('{') && add_record(table, trimmed(object), line, Dialect::json);
+bool add_record(Table& table, std::string_view record, std::uint32_t line) {
+    auto const cell_of = [&](std::string_view literal) {
+        return is_string(literal)  ? decode_string(table, literal)
+               : literal == "null" ? ""
+                                   : literal;
+    };
+    table.add_row(line);
+    if (is_string(record) || is_digits(record)) {
+        return table.set("", cell_of(record));
+    }
+    // {"a": 1}, ["m1", 0], ('m1', 0) or Record(offset=0, value=b'm1')
+    std::size_t const open = record.find_first_of("([{");
+    if (open == npos || !is_one_of(record.back(), ")]}") || (open > 0 && record[open] != '(')) {
+        return false;
+    }
+    bool const is_object = record[open] == '{';
+    return for_each_item(record.substr(open + 1, record.size() - open - 2), [&](auto item) {
+        std::size_t const mark = find_outside(item, is_object ? ':' : '=');
+        return mark >= item.size() ? !is_object && table.set("", cell_of(item))
+                                   : table.set(cell_of(trimmed(item.substr(0, mark))),
+                                               cell_of(trimmed(item.substr(mark + 1))));
+    });
 }
 
-OrMisfit<Table> read_json(std::string_view text, const Layout& /*layout*/) {
-    return read_records(text, Dialect::json);
+OrMisfit<Table> read_records(std::string_view text, const Layout& layout) {
+    Table table;
+    for (Lines lines{text}; lines.next();) {
+        Lines place = lines;
+        std::size_t const end = find_outside(lines.rest(), '\n');
+        std::string_view const document = trimmed(lines.rest().substr(0, end));
+        lines.skip_through(&document.back());
+        auto const add = [&](std::string_view record) {
+            place.skip_through(record.begin());
+            return add_record(table, record, place.number());
+        };
+        bool const is_array = table.lines.empty() && !Lines{lines}.next() && document[0] == '[';
+        if (end == npos || !(is_array ? for_each_item(document.substr(1, document.size() - 2), add)
+                                      : add(document))) {
+            return misfit(place.number(), "no whole record, or a field stands twice in it");
+        }
+    }
+    return table.has_names ? OrMisfit<Table>{std::move(table)}
+                           : take_heading(std::move(table), layout.columns);
 }
 
-OrMisfit<Table> read_python(std::string_view text, const Layout& /*layout*/) {
-    return read_records(text, Dialect::python);
+OrMisfit<Table> read_logfmt(std::string_view text, const Layout& /*layout*/) {
+    return read_pairs_until(text, [](std::string_view) { return false; });
 }
 
 OrMisfit<Table> read_pairs(std::string_view text, const Layout& layout) {
-    constexpr std::size_t banner_lines = 20;
-    Table table;
-    std::vector<bool> is_remark;  // by row: a line of the log without a pair
-    std::size_t records = 0;
-    for (Lines lines{text}; lines.next() && table.lines.size() < 2 * records + banner_lines;) {
-        table.add_row(lines.number());
-        std::size_t const pairs = add_pairs(table, lines.text(), layout.argument);
-        if (pairs == npos) {
-            return misfit(lines.number(), "a name stands twice, or the line has too many words");
-        }
-        is_remark.push_back(pairs == 0);
-        records += pairs > 0 ? 1U : 0U;
-    }
-    if (2 * records <= table.lines.size()) {
-        return misfit(1, "most lines have no NAME=VALUE pair");
-    }
-    table.erase_rows([&](std::size_t row) { return is_remark[row]; });
-    std::ranges::stable_partition(table.columns, &std::string::empty, &Column::name);
-    return table;
+    return read_pairs_until(text, [&](std::string_view name) {
+        return layout.argument.empty() ? role_of_name(name) == Role::value
+                                       : name == layout.argument;
+    });
 }
 
 }  // namespace brokersim::reports::lists

@@ -4,37 +4,23 @@
 #include "files/alike.h"
 
 #include <algorithm>
+#include <numeric>
 
 namespace brokersim::reports::lists {
-namespace {
-
-bool is_status_line(std::string_view line) {
-    bool const is_librdkafka_log =
-        line.size() > 12 && line[0] == '%' && line[2] == '|' && is_digits(line.substr(3, 10));
-    return is_librdkafka_log || line.starts_with("% Reached end of topic ") ||
-           line.starts_with("% Auto-selecting ") ||
-           line == "org.apache.kafka.common.errors.TimeoutException" ||
-           (line.starts_with('[') &&
-            line.find("] ERROR Error processing message, terminating") != line.npos) ||
-           (line.starts_with("Processed a total of ") && line.ends_with(" messages"));
-}
-
-}  // namespace
+Pattern::Pattern(std::string_view regex)
+    : RE2{regex, [] {
+              Options bytes{Latin1};
+              bytes.set_log_errors(false);
+              return bytes;
+          }()} {}
 
 tl::unexpected<Misfit> misfit(std::uint32_t line, std::string text) {
     return tl::unexpected{Misfit{line, std::move(text)}};
 }
 
 std::string_view trimmed(std::string_view text) {
-    auto const is_blank = [](char c) { return c == ' ' || c == '\t' || c == '\n'; };
-    const auto* const begin = std::find_if_not(text.begin(), text.end(), is_blank);
-    const auto* const end =
-        std::find_if_not(text.rbegin(), std::reverse_iterator{begin}, is_blank).base();
-    return {begin, end};
-}
-
-bool has_digit(std::string_view text) {
-    return std::ranges::any_of(text, [](char c) { return c >= '0' && c <= '9'; });
+    text.remove_prefix(std::min(text.find_first_not_of(" \t\n"), text.size()));
+    return text.substr(0, text.find_last_not_of(" \t\n") + 1);
 }
 
 bool is_digits(std::string_view text) {
@@ -45,16 +31,15 @@ std::string cited(std::string_view text) {
     return '"' + visible_excerpt(text) + '"';
 }
 
-Lines::Lines(std::string_view text) : rest_{text} {
-    if (text.starts_with("```") && trimmed(text).ends_with("\n```")) {
-        rest_ = text.substr(0, text.rfind("```"));
-        next_raw();
+Row split_line(std::string_view line, std::string_view separator, std::size_t most) {
+    Row cells;
+    for (std::size_t end = 0; end != line.npos;) {
+        line = line.substr(cells.empty() ? 0 : end + separator.size());
+        line = separator == " " ? trimmed(line) : line;
+        end = cells.size() + 1 == most ? line.npos : line.find(separator);
+        cells.push_back(line.substr(0, end));
     }
-    Lines ahead = *this;
-    if (ahead.next_raw() && unquoted(ahead.line_).starts_with("sep=") &&
-        unquoted(ahead.line_).size() == 5) {
-        next_raw();
-    }
+    return cells;
 }
 
 bool Lines::next_raw() {
@@ -68,8 +53,13 @@ bool Lines::next_raw() {
 }
 
 bool Lines::next() {
+    static const Pattern status{
+        R"(%\d\|\d{10}.*|% (Reached end of topic|Auto-selecting) .*|"?sep=."?|```\w*|Processed a )"
+        R"(total of \d+ messages|org\.apache\.kafka\.common\.errors\.TimeoutException|)"
+        R"(\[.*\] ERROR Error processing message, terminating.*)"};
     while (next_raw()) {
-        if (!trimmed(line_).empty() && !is_status_line(line_)) {
+        if (!trimmed(line_).empty() &&
+            !(line_.substr(0, 1).find_first_of("%\"s`Po[") == 0 && status.is(line_))) {
             return true;
         }
     }
@@ -79,12 +69,6 @@ bool Lines::next() {
 void Lines::skip_through(const char* place) {
     while (rest_.data() <= place && next_raw()) {
     }
-}
-
-void Table::expect_lines_of(std::string_view text) {
-    // Caps the reservation, as most lines may be blank.
-    constexpr std::ptrdiff_t rows_max = 1 << 22;
-    lines.reserve(static_cast<std::size_t>(std::min(std::ranges::count(text, '\n') + 1, rows_max)));
 }
 
 void Table::add_row(std::uint32_t line) {
@@ -99,8 +83,7 @@ bool Table::set(std::size_t column, std::string_view cell) {
         return false;
     }
     while (columns.size() <= column) {
-        columns.emplace_back().cells.reserve(lines.capacity());
-        columns.back().cells.resize(lines.size());
+        columns.emplace_back().cells.resize(lines.size());
     }
     std::string_view& place = columns[column].cells.back();
     bool const was_missing = place.data() == nullptr;
@@ -114,31 +97,23 @@ bool Table::set(std::string_view name, std::string_view cell) {
         return column.name == name && (!name.empty() || column.cells.back().data() == nullptr);
     });
     auto const column = static_cast<std::size_t>(known - columns.begin());
-    bool const is_new = known == columns.end();
-    if (!set(column, cell)) {
-        return false;
-    }
-    if (is_new) {
-        columns[column].name = name;
+    if (known == columns.end() && column < columns_max) {
+        columns.push_back({std::string{name}, Row(lines.size())});
         has_names = has_names || !name.empty();
     }
-    return true;
+    return set(column, cell);
 }
 
 void Table::erase_rows(const std::function<bool(std::size_t row)>& is_erased) {
-    std::vector<bool> erased(lines.size());
-    for (std::size_t row = 0; row < lines.size(); ++row) {
-        erased[row] = is_erased(row);
-    }
-    auto const erase_from = [&](auto& cells) {
-        std::erase_if(cells, [&](const auto& cell) {
-            return erased[static_cast<std::size_t>(&cell - cells.data())];
-        });
+    std::vector<std::size_t> kept(lines.size());
+    std::iota(kept.begin(), kept.end(), 0);
+    std::erase_if(kept, is_erased);
+    auto const thin = [&](auto& cells) {
+        std::ranges::transform(kept, cells.begin(), [&](std::size_t row) { return cells[row]; });
+        cells.resize(kept.size());
     };
-    erase_from(lines);
-    for (Column& column : columns) {
-        erase_from(column.cells);
-    }
+    thin(lines);
+    std::ranges::for_each(columns, thin, &Column::cells);
 }
 
 std::string_view Table::keep(std::string_view text) {

@@ -3,11 +3,11 @@
 
 #include <tl/expected.hpp>
 
-#include <cstddef>
 #include <cstdint>
 #include <functional>
 #include <memory>
 #include <memory_resource>
+#include <re2/re2.h>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -27,18 +27,30 @@ using OrMisfit = tl::expected<T, Misfit>;
 [[nodiscard]] tl::unexpected<Misfit> misfit(std::uint32_t line, std::string text);
 
 [[nodiscard]] std::string_view trimmed(std::string_view text);
-[[nodiscard]] bool has_digit(std::string_view text);
 [[nodiscard]] bool is_digits(std::string_view text);
 /// Quotes a text for an error message, shortened and safe to print on a terminal.
 [[nodiscard]] std::string cited(std::string_view text);
 
+using Row = std::vector<std::string_view>;
+/// Splits a line into at most `most` cells; the last one gets the rest. If the separator is a
+/// space, a run of spaces counts as one.
+[[nodiscard]] Row split_line(std::string_view line, std::string_view separator,
+                             std::size_t most = columns_max);
+
+/// A regular expression over bytes, since payloads need not be text.
+struct Pattern : RE2 {
+    explicit Pattern(std::string_view regex);
+    [[nodiscard]] bool is(std::string_view text) const { return FullMatch(text, *this); }
+    [[nodiscard]] bool is_in(std::string_view text) const { return PartialMatch(text, *this); }
+};
+
 /// Iterates over the lines of a list.
 class Lines {
 public:
-    explicit Lines(std::string_view text);
+    explicit Lines(std::string_view text) : rest_{text} {}
 
     /// Moves to the next line that may hold a record: skips blank lines, the status lines of kcat
-    /// and of the console consumer, Excel's `sep=`, and a Markdown fence around the list.
+    /// and of the console consumer, Excel's `sep=`, and Markdown's fences.
     bool next();
     /// Moves to the next line, without skipping any.
     bool next_raw();
@@ -67,15 +79,12 @@ public:
     std::vector<Column> columns;
     std::vector<std::uint32_t> lines;  // the line number of each row
     bool has_names = false;
-    bool is_unfinished = false;  // the producer ended before it had logged all its sends
-    /// Owns the text that the cells point into, if that is not the list itself.
-    std::unique_ptr<std::string> source;
+    /// A producer ended before it had logged all its sends, or a log ends inside a transaction.
+    bool is_unfinished = false;
+    std::string remark;  // about lines that were left out
 
-    /// Reserves one row per line of `text`, also in columns that are added later.
-    void expect_lines_of(std::string_view text);
     void add_row(std::uint32_t line);
-    /// Sets a cell of the last row. Returns false beyond columns_max, or if the cell was already
-    /// set.
+    /// Sets a cell of the last row. Returns false beyond columns_max, or if it was already set.
     bool set(std::size_t column, std::string_view cell);
     bool set(std::string_view name, std::string_view cell);
     void erase_rows(const std::function<bool(std::size_t row)>& is_erased);

@@ -1,9 +1,11 @@
-// Gives every received line a position in a log, builds a history of sends and reads, and asks the
-// user wherever the verdict would rest on a guess.
-#include "reports/import/verdict.h"
-
+// Converts two lists to a history without times, retries and rebalances, on which the judge
+// decides. Information that the lists lack is never held against the broker:
+//   - A message that was not received is lost if its partition was read below and above its offset,
+//     or if the user says that the lists are complete. Otherwise it is only reported.
+//   - A message at two offsets is a duplicate if the producer was idempotent; otherwise a retry
+//     explains it. Without offsets it may also have been delivered twice.
 #include "reports/history/equal_payloads.h"
-#include "reports/import/input_warnings.h"
+#include "reports/import/questions.h"
 #include "reports/judge/judge.h"
 
 #include <fmt/format.h>
@@ -107,15 +109,8 @@ private:
     /// Adds all sends and reads of one payload in one topic.
     void add_message(std::span<const Message> sends, std::span<const Message> reads,
                      std::vector<Finding>& again) {
-        // If the received list's only numeric column is unnamed and the sent list has no offsets,
-        // the column may hold record keys instead of offsets. A repeated number then does not prove
-        // a redelivery.
-        bool const may_have_keys = reads.size() > sends.size() && reads.size() > 1 &&
-                                   !lists_.sent.has_offsets && !lists_.received.has_partitions &&
-                                   lists_.received.reading.origin == Reading::Origin::cells &&
-                                   reads.front().offset == reads.back().offset;
-        bool const reads_have_positions = lists_.received.has_offsets && !may_have_keys &&
-                                          std::ranges::count(reads, absent, &Message::offset) == 0;
+        bool const reads_have_positions =
+            lists_.received.has_offsets && std::ranges::count(reads, absent, &Message::offset) == 0;
         std::vector<std::pair<KeyId, std::int64_t>> acked_positions;
         for (const Message& send : sends) {
             bool const has_position = send.answer == Answer::stored && send.offset != absent &&
@@ -138,7 +133,6 @@ private:
                                : is_invisible                ? OpType::fail
                                                              : OpType::info,
                                {&mop, 1});
-            verdict_.open += send.answer == Answer::open && reads.empty() ? 1U : 0U;
         }
         for (std::size_t i = 0; i < reads.size(); ++i) {
             const Message& read = reads[i];
@@ -193,97 +187,25 @@ private:
     std::int64_t next_offset_ = 0;  // made-up offsets for records without a position
 };
 
-std::size_t count_distinct(const Lists& lists) {
-    std::vector<bool> is_read(lists.names.value_count());
-    for (const Message& message : lists.received.messages) {
-        is_read[message.value] = true;
-    }
-    return static_cast<std::size_t>(std::ranges::count(is_read, true));
-}
-
-/// Whether each whole line was taken as a payload although it begins with a number and a separator,
-/// which may be a partition or an offset.
-bool may_hide_positions(const Lists& lists) {
-    std::string const line = lists.names.value_text(lists.sent.messages.front().value);
-    std::size_t const end = line.find_first_of(" \t,;|");
-    return lists.sent.reading.columns.size() == 1 && lists.received.reading.columns.size() == 1 &&
-           end != line.npos && is_digits(line.substr(0, end));
-}
-
-/// A question that the user must answer before the lists can be judged at all.
-std::optional<Question> question_before(const Lists& lists, const Assumptions& known) {
-    if (lists.sent.messages.empty()) {
-        return Question{"the first list has no messages"};
-    }
-    if (lists.received.reading.has(Role::answer) && !lists.sent.reading.has(Role::answer)) {
-        Reading without = lists.received.reading;
-        without.ignore(Role::answer);
-        return Question{
-            "only the second list has answers: the list of what was sent comes first. "
-            "If the order is right, add " +
-            without.options(Side::received)};
-    }
-    if (auto mistake = known.is_as_written ? std::nullopt : find_input_mistake(lists)) {
-        return Question{std::move(*mistake)};
-    }
-    if (std::ranges::count(lists.sent.messages, Answer::unknown, &Message::answer) > 0) {
-        return Question{lists.answers.question, Question::Kind::answers};
-    }
-    return std::nullopt;
-}
-
-/// The question to ask the user if the verdict depends on an unconfirmed assumption.
-std::optional<Question> question_after(const Lists& lists, const Judgement& judgement,
-                                       std::ptrdiff_t aborted) {
-    const Reading& sent = lists.sent.reading;
-    if (judgement.verdict == Verdict::pass && aborted > 0) {
-        return Question{
-            fmt::format(
-                "{} messages were aborted with their transactions, and the lists do not say "
-                "whether the consumer may get them. Read the topic with "
-                "isolation.level=read_committed, and add --read-committed: each aborted "
-                "message that was received is then an ABORTED_READ",
-                aborted),
-            Question::Kind::transactions};
-    }
-    if (judgement.verdict == Verdict::pass && lists.answers.is_by_offsets) {
-        return Question{lists.answers.question, Question::Kind::answers};
-    }
-    if (judgement.count(Code::lost_acked) > 0 && sent.possible_answers &&
-        !lists.sent.has_partitions) {
-        Reading with = sent;
-        with.columns[*sent.possible_answers].role = Role::answer;
-        with.success_words = {"WORD"};
-        return Question{fmt::format(
-            "column {} of the first list may hold the answers, which decide whether a missing "
-            "message is lost. If WORD means that a message was stored, add {}. If they are no "
-            "answers, add {}",
-            *sent.possible_answers + 1, with.options(Side::sent), sent.options(Side::sent))};
-    }
-    if (lists.sent.is_unfinished && !judgement.anomalies.empty() &&
-        judgement.anomalies.size() == judgement.count(Code::phantom)) {
-        return Question{fmt::format(
-            "the producer did not shut down, so its list lacks the messages that were in flight. "
-            "{} "
-            "received messages may be these. Remove them, or stop the producer with SIGTERM",
-            judgement.anomalies.size())};
-    }
-    return std::nullopt;
-}
-
 }  // namespace
 
 tl::expected<ListVerdict, Question> judge_lists(Lists lists, const Assumptions& known) {
+    if (known.is_read_committed && lists.received.reading.format == "dump-log") {
+        // A log keeps aborted records, and hides them from consumers.
+        std::erase_if(lists.received.messages,
+                      [](auto& one) { return one.answer == Answer::aborted; });
+    }
     if (auto question = question_before(lists, known)) {
         return tl::unexpected{std::move(*question)};
     }
-    ListVerdict result{.sent_count = lists.sent.messages.size(),
-                       .received_count = lists.received.messages.size(),
-                       .distinct = count_distinct(lists),
-                       .names_topics = lists.topics.size() > 1,
-                       .may_hide_positions = may_hide_positions(lists),
-                       .question = lists.answers.question,
-                       .warning = input_warning(lists)};
+    std::vector<const Message*> const read = by_value(lists.received, lists.names);
+    ListVerdict result{
+        .sent = lists.sent.reading,
+        .received = lists.received.reading,
+        .sent_count = lists.sent.messages.size(),
+        .received_count = lists.received.messages.size(),
+        .distinct = read.size() - static_cast<std::size_t>(std::ranges::count(read, nullptr)),
+        .warning = fmt::to_string(fmt::join(lists.warnings, "; "))};
     auto const aborted = std::ranges::count(lists.sent.messages, Answer::aborted, &Message::answer);
     std::vector<Finding> again;
     History const history = HistoryBuilder{lists, known, result}.build(again);
@@ -299,17 +221,14 @@ tl::expected<ListVerdict, Question> judge_lists(Lists lists, const Assumptions& 
     std::ranges::sort(again);
     std::ranges::move(again, std::back_inserter(judgement.notes));
     bool const is_conclusive =
-        judgement.sums.acked > 0 && result.open == 0 && again.empty() &&
-        judgement.count(Code::unseen) == 0 &&
+        judgement.sums.acked > 0 && again.empty() && judgement.count(Code::unseen) == 0 &&
         (known.is_idempotent || judgement.count(Code::duplicate_allowed) == 0);
     judgement.verdict = !judgement.anomalies.empty() ? Verdict::fail
                         : is_conclusive              ? Verdict::pass
                                                      : Verdict::inconclusive;
-    if (auto question = question_after(lists, judgement, known.is_read_committed ? 0 : aborted)) {
-        return tl::unexpected{std::move(*question)};
+    if (auto doubt = question_after(lists, result, known, aborted)) {
+        return tl::unexpected{std::move(*doubt)};
     }
-    result.sent = std::move(lists.sent);
-    result.received = std::move(lists.received);
     return result;
 }
 

@@ -32,7 +32,8 @@ Two lists do as well: what was sent, with its answers, and what was received.
 
   brokersim check --csv sent.csv received.txt
 
-`check` chooses among these formats, and asks if two fit with different verdicts:
+Without options, `check` reads whole lines, CSV with a heading, and what kcat -J and Kafka's tools
+print. For any other list, name its format:
 
 )";
 constexpr const char* exit_help =

@@ -37,7 +37,7 @@ def test_payloads_are_opaque(tmp_path):
               for i in range(8)]
     for received in (placed(orders, 3), orders[:3] + orders[4:]):
         gives(tmp_path, "a payload's own status is no answer", 1, ["LOST_ACKED 1", '"o3"'], orders,
-              received, "--complete")
+              received, "--complete", "--sent-format=lines")
     gives(tmp_path, "a quote begins a payload", 0, ["3 different messages"],
           ["value,partition,offset,answer", "m0,0,700,ok", '"""Alice"" paid",0,701,ok',
            "m2,0,702,ok"], placed(["m0", '"Alice" paid', "m2"]))
@@ -110,20 +110,88 @@ def test_control_characters(tmp_path):
 
 
 def test_questions_name_commands(tmp_path):
-    """Each printed command gives the verdict that stands above it."""
+    """The reader of the question knows which command fits, and each of them gives a verdict."""
     for sent, received in (
-            (["k1,apple", "k2,pear", "k3,plum"], ["k1,apple", "k2,peal", "k3,plum"]),
-            (["m1 ok", "m2 not acked", "m3 ok"], ["m1", "m3"]),
-            (["value=m1", "value=m2 error=timeout", "value=m3"], ["m1", "m3"]),
-            (['{"id":"a","status":"ok"}', '{"id":"b","status":"failed"}'],
-             ['{"id":"a","offset":0,"status":"ok"}'])):
-        said = gives(tmp_path, f"{sent[1]} can be read in two ways", 125, ["several formats"], sent,
+            (["m1 ok", "m2 timeout", "m3 ok"], ["m1", "m3"]),
+            (["value,status", "m1,ok", "m2,queued", "m3,ok"], ["m1", "m3"]),
+            (['{"id":"a1","status":"ok"}', '{"id":"b2","status":"failed"}'], ["a1"])):
+        said = gives(tmp_path, f"{sent[1]} can be read in two ways", 125, [f"  | {sent[0]}\n"], sent,
                      received, "--complete")
-        choices = re.findall(r"^  (\w+), if .*\n(.*)", said, re.MULTILINE)
-        assert [one for one, _ in choices] == ["FAIL", "PASS"], "with both verdicts"
-        for verdict, command in choices:
-            done = pasted(command)
-            assert done.stdout.startswith(verdict), command
+        commands = re.findall(r"^    (.* check --csv .*)", said.replace("WORD", "ok"), re.MULTILINE)
+        assert {pasted(command).returncode for command in commands} == {0, 1}
+
+
+def test_guess_neither_excuses_nor_accuses(tmp_path):
+    ids = [f"order-{i}" for i in range(1, 9)]
+    without = ids[:6] + ids[7:]
+    rows = [json.dumps({"partition": 0, "offset": None if i == 6 else i, "id": each})
+            for i, each in enumerate(ids)]
+    for what, sent, received in (
+            ("a status in the payload",
+             [json.dumps({"id": each, "status": "ok" if each in without else "failed"})
+              for each in ids], without),
+            ("an offset in the payload", rows, rows[:6] + rows[7:]),
+            ("counts without padding", [f"{2 if each == ids[6] else 1} {each}" for each in ids], ids),
+            ("the first message looks like a heading", ["id", *ids], ids),
+            ("sends and acks are separate lines",
+             [json.dumps(line) for i, each in enumerate(ids) for line in (
+                 {"event": "send", "value": each}, {"event": "ack", "partition": 0, "offset": i})],
+             placed(ids))):
+        gives(tmp_path, what, 125, [], sent, received, "--complete")
+    gives(tmp_path, "a heading with a column of no role", 0, [],
+          ["value,field1", *(f"{each},x" for each in ids)], ids)
+
+
+def test_prose(tmp_path):
+    records = [(topic, i, f"{topic}-{i}") for i in range(8) for topic in ("parcels", "returns")]
+    sent = ["starting", *(f"09:15:10 added message topic {topic} partition 1 offset {i} value {value}"
+                          for topic, i, value in records)]
+    received = [f"{topic}/1/{i}\t{value}" for topic, i, value in records]
+    patterns = (
+        r"--sent-format=regex:topic (?P<topic>\S+) partition (?P<partition>\d+) "
+        r"offset (?P<offset>\d+) value (?P<value>.*)",
+        r"--received-format=regex:(?P<topic>\w+)/(?P<partition>\d+)/(?P<offset>\d+)\t(?P<value>.*)")
+    gives(tmp_path, "without a pattern", 125, ["regex:"], sent, received)
+    gives(tmp_path, "with one", 0, ["1 lines do not match"], sent, received, *patterns)
+    gives(tmp_path, "a copy", 1, ["DUPLICATE 1"], sent, [*received, "parcels/1/8\tparcels-7"],
+          "--idempotent", *patterns)
+
+
+def test_base_offsets(tmp_path):
+    values = [f"m{i}" for i in range(12)]
+    sent = [json.dumps({"value": value, "baseOffset": str(700 + i // 4 * 4)})
+            for i, value in enumerate(values)]
+    gives(tmp_path, "one offset for each batch", 125, ["base offset"], sent, placed(values),
+          "--sent-columns=value:value,offset:baseOffset")
+
+
+def dumped(*batches):
+    """As kafka-dump-log prints them. A batch: (producer, payloads), or (producer, "ABORT")."""
+    lines, offset = ["Dumping orders-0/00000000000000000000.log", "Starting offset: 0"], 0
+    for producer, content in batches:
+        is_marker = isinstance(content, str)
+        records = ([f"endTxnMarker: {content} coordinatorEpoch: 0"] if is_marker
+                   else [f"payload: {each}" for each in content])
+        lines.append(f"baseOffset: {offset} lastOffset: {offset + len(records) - 1} count: "
+                     f"{len(records)} baseSequence: 0 lastSequence: 0 producerId: {producer} "
+                     "producerEpoch: 0 partitionLeaderEpoch: 0 "
+                     f"isTransactional: {str(producer > 0).lower()} "
+                     f"isControl: {str(is_marker).lower()} position: 0 CreateTime: 1 size: 1 "
+                     "magic: 2 compresscodec: NONE crc: 1 isvalid: true")
+        for record in records:
+            lines.append(f"| offset: {offset} CreateTime: 1 keysize: -1 valuesize: 2 sequence: 0 "
+                         f"headerKeys: [] {record}")
+            offset += 1
+    return lines
+
+
+def test_dump_log(tmp_path):
+    gives(tmp_path, "a batch is stored twice", 1, ["DUPLICATE 2"], ["m1", "m2", "m3"],
+          dumped((-1, ["m1", "m2"]), (-1, ["m1", "m2"]), (-1, ["m3"])), "--idempotent")
+    log = dumped((7, ["m1"]), (8, ["m2", "m3"]), (7, "COMMIT"), (8, "ABORT"))
+    gives(tmp_path, "aborted records are read", 1, ["ABORTED_READ 2"], log, ["m1", "m2", "m3"],
+          "--read-committed")
+    gives(tmp_path, "they are not", 0, [], log, ["m1"], "--read-committed")
 
 
 def test_options(tmp_path):
@@ -133,7 +201,7 @@ def test_options(tmp_path):
         gives(tmp_path, option, 2, [word], ["a"], ["a"], option)
     page = (ROOT / "docs/reference/list-formats.md").read_text()
     names = re.findall(r"^  ([a-z-]+)\S*  +\S", run("check", "--help").stdout.split(
-        "different verdicts:")[1], re.MULTILINE)
+        "name its format:")[1], re.MULTILINE)
     assert len(names) > 12 and all(re.search(rf"^\| .*`{name}[`:\[]", page, re.MULTILINE)
                                    for name in names), "the manual has every format"
 
@@ -167,8 +235,8 @@ def test_costs_are_linear(tmp_path):
 
     def long_cells(size):
         broken = [text.replace(" ", "\n") for text in texts(size)]
-        return (['"{}",ok'.format(text.replace('"', '""')) for text in broken],
-                [json.dumps({"value": text}) for text in broken[1:]])
+        cells = ['"{}"'.format(text.replace('"', '""')) for text in broken]
+        return ["value,answer", *(f"{cell},ok" for cell in cells)], ["value", *cells[1:]]
 
     for lists, size in ((rows, 20_000), (equal_rows, 20_000), (long_lines, 100_000),
                         (long_cells, 100_000)):

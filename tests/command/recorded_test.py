@@ -277,18 +277,18 @@ class TestLists:
 
     def test_offsets(self):
         """Partition, offset and message, as kcat prints them; sent with answers."""
-        sent = [f"m{i},ok" for i in range(60)]
+        sent = ["value,answer", *(f"m{i},ok" for i in range(60))]
         log = [[], [], []]
         for i in range(60):
             log[i % 3].append(f"m{i}")
         received = [f"{p} {o} {value}" for p in range(3) for o, value in enumerate(log[p])]
-        self.expect(0, ["partition, offset, value"], sent, received)
+        self.expect(0, ["partition,offset,value"], sent, received)
         twice = [*received, "1 20 m7"]
         self.expect(6, ["DUPLICATE_ALLOWED 1", "--idempotent"], sent, twice)
         self.expect(1, ["DUPLICATE 1", "m7"], sent, twice, "--idempotent")
         self.expect(0, ["delivered again"], sent, [*received, received[5]])
         # A consumer that began late, and one that was carried over a record.
-        acked = [f"m{i};{i % 3};{i // 3}" for i in range(60)]
+        acked = ["value;partition;offset", *(f"m{i};{i % 3};{i // 3}" for i in range(60))]
         self.expect(6, ["UNSEEN 1"], acked, received[1:])
         self.expect(1, ["LOST_ACKED 1", "m15"], acked, [r for r in received if "m15" not in r])
         self.expect(1, ["LOST_ACKED 1", "m15"], acked, [f"m{i}" for i in range(60) if i != 15])
@@ -302,11 +302,12 @@ class TestLists:
              ["offset\tpayload", *(f"{i}\tx{i}" for i in range(20))]),
             ([f'{{"id":{i},"to":"b"}}' for i in range(20)],
              [f'0 {i} {{"id":{i},"to":"b"}}' for i in range(20)]),
-            ([f"order {i} of anna | 17000000000{i:02} | true" for i in range(20)],
+            (["message | time | acked",
+              *(f"order {i} of anna | 17000000000{i:02} | true" for i in range(20))],
              [f"order {i} of anna" for i in reversed(range(20))]),
             ([f"  {i}" for i in range(20)], [f"{i}\r" for i in range(20)]),
-            (["id", *range(100, 120)],
-             ["partition;offset;id", *(f"0;{i};{i + 100}" for i in range(20))]),
+            (["value", *range(100, 120)],
+             ["partition;offset;value", *(f"0;{i};{i + 100}" for i in range(20))]),
         ]
         for sent, received in forms:
             print("case:", sent[1])
@@ -316,11 +317,14 @@ class TestLists:
         """A message that was not acknowledged may be there or not."""
         sent = [f"m{i},{'timed out' if i in (3, 4) else 'ok'}" for i in range(20)]
         received = [f"m{i}" for i in range(20) if i != 3]
-        self.expect(0, ["18 acknowledged, 2 not", "RECOVERED 1"], sent, received, "--complete")
-        errors = [f"m{i},{i},{'timed out' if i == 3 else ''}" for i in range(20)]
-        self.expect(0, ["19 acknowledged, 1 not"], errors, received, "--complete")
+        self.expect(0, ["18 acknowledged, 2 not", "RECOVERED 1"], sent, received, "--complete",
+                    "--sent-columns=value,answer")
+        errors = [f"m{i},,timed out" if i == 3 else f"m{i},{i}," for i in range(20)]
+        self.expect(0, ["19 acknowledged, 1 not"], ["value,offset,error", *errors], received,
+                    "--complete")
         short = [f"m{i}" if i == 3 else f"m{i},0,{i}" for i in range(20)]
-        self.expect(0, ["19 acknowledged, 1 not"], short, received, "--complete")
+        self.expect(0, ["19 acknowledged, 1 not"], ["value,partition,offset", *short], received,
+                    "--complete")
 
     def test_equal_payloads(self):
         sent = ["ping"] * 50
@@ -329,8 +333,8 @@ class TestLists:
         self.expect(6, ["UNSEEN 2"], sent, sent[2:])
 
     def test_compacted(self):
-        sent = [f"m{i},0,{i}" for i in range(20)]
-        received = [f"0,{i},m{i}" for i in range(12, 20)]
+        sent = ["value,partition,offset", *(f"m{i},0,{i}" for i in range(20))]
+        received = [f"0 {i} m{i}" for i in range(12, 20)]
         self.expect(0, ["REMOVED 12"], sent, received, "--complete", "--compacted")
 
     def test_random(self):
@@ -356,9 +360,12 @@ class TestLists:
                 return [separator.join(map(str, pick(row))) for row in rows]
 
             print("case:", lines(sent, answers)[0], lines(records, form)[0])
-            self.expect(0, [], lines(sent, answers), lines(records, form))
+            named = ("--sent-columns=" + ",".join(answers(("value", "partition", "offset"))),
+                     "--received-columns=" + ",".join(form(("partition", "offset", "value"))))
+            named = [option.replace(",ok", ",answer") for option in named]
+            self.expect(0, [], lines(sent, answers), lines(records, form), *named)
             self.expect(1, ["LOST_ACKED 1", lost[2]], lines(sent, answers),
-                        lines([r for r in records if r != lost], form), "--complete")
+                        lines([r for r in records if r != lost], form), "--complete", *named)
 
     def test_pipeline(self):
         """One list may come from a pipe, and a wrong call says what is wrong."""

@@ -46,7 +46,7 @@ struct ListWriter {
     std::string_view columns;  // as --sent-columns names them; empty: the list does
     std::string_view heading;
     std::string_view row;
-    bool is_detected = true;
+    bool describes_itself = false;
 
     [[nodiscard]] bool has_answers() const { return row.find("{answer}") != row.npos; }
     [[nodiscard]] bool takes_line_ends() const {
@@ -69,39 +69,43 @@ struct ListWriter {
 };
 
 inline const std::vector<ListWriter> sent_writers{
-    {"lines", "", "", "{value}"},
+    {"lines", "", "", "{value}", true},
     {"counted:lines", "", "", "      1 {value}"},
-    {"csv:,", "", "value,partition,offset,answer\n", "{csv},{p},{o},{answer}"},
+    {"csv:,", "", "value,partition,offset,answer\n", "{csv},{p},{o},{answer}", true},
     {"csv:,", "value,answer", "", "{csv},{answer}"},
-    {"tsv", "", "answer\tmessage\n", "{answer}\t{tsv}"},
+    {"tsv", "", "answer\tmessage\n", "{answer}\t{tsv}", true},
     {"split:|", "value,partition,offset,answer", "", "{value}|{p}|{o}|{answer}"},
     {"split: ", "value,answer", "", "{value} {answer}"},
     {"json", "", "", R"({{"value":{json},"offset":{o},"partition":{p},"status":"{answer}"}})"},
     {"json", "value:order,answer:fate", "", R"({{"order":{json},"fate":"{answer}"}})"},
     {"python", "value,partition,offset,answer", "", "({bytes}, {p}, {o}, '{answer}')"},
     {"logfmt", "", "", "12:00:01 INFO value={json} partition={p} offset={o} result={answer}"},
+    {R"(regex:(?P<answer>\w+) at (?P<offset>-?\d+) of (?P<partition>\d+): (?P<value>.*))", "", "",
+     "12:00:01 the broker said {answer} at {o} of {p}: {value}"},
     {"pairs:value", "", "", "result={answer} value={value}"},
     {"table", "", " message | answer\n---------+--------\n", " {value} | {answer}"},
     {"verifiable", "", "",
      R"({{"timestamp":1,"name":"producer_send_success","key":null,"value":{json},"offset":{o},)"
-     R"("topic":"t","partition":{p}}})"}};
+     R"("topic":"t","partition":{p}}})",
+     true}};
 
 inline const std::vector<ListWriter> received_writers{
-    {"lines", "", "", "{value}"},
+    {"lines", "", "", "{value}", true},
     {"counted:lines", "", "", "      1 {value}"},
-    {"csv:,", "", "partition,offset,value\n", "{p},{o},{csv}"},
+    {"csv:,", "", "partition,offset,value\n", "{p},{o},{csv}", true},
     {"tsv", "partition,offset,value", "", "{p}\t{o}\t{value}"},
-    {"kcat:%p %o %s\\n", "", "", "{p} {o} {value}"},
-    {"kcat:%t [%p] at %o: %s (%T)\\n", "", "", "t [{p}] at {o}: {value} (1799000000000)", false},
+    {"kcat:%p %o %s\\n", "", "", "{p} {o} {value}", true},
+    {"kcat:%t [%p] at %o: %s (%T)\\n", "", "", "t [{p}] at {o}: {value} (1799000000000)"},
     {"kcat:Size: %S\\nValue: %s\\nPlace: %p/%o\\n--\\n", "", "",
-     "Size: {size}\nValue: {value}\nPlace: {p}/{o}\n--", false},
+     "Size: {size}\nValue: {value}\nPlace: {p}/{o}\n--"},
     {"kcat-json", "", "",
-     R"({{"topic":"t","partition":{p},"offset":{o},"ts":1,"key":null,"payload":{json}}})"},
-    {"console", "", "", "CreateTime:1799000000000\tPartition:{p}\tOffset:{o}\t{value}"},
+     R"({{"topic":"t","partition":{p},"offset":{o},"ts":1,"key":null,"payload":{json}}})", true},
+    {"console", "", "", "CreateTime:1799000000000\tPartition:{p}\tOffset:{o}\t{value}", true},
     {"console", "partition,offset,-,value", "", "Partition:{p}\tOffset:{o}\tnull\t{value}"},
     {"verifiable", "", "",
      R"({{"timestamp":1,"name":"record_data","key":null,"value":{json},"topic":"t",)"
-     R"("partition":{p},"offset":{o}}})"},
+     R"("partition":{p},"offset":{o}}})",
+     true},
     {"python", "", "", "ConsumerRecord(topic='t', partition={p}, offset={o}, value={bytes})"},
     {"quoted:split: ", "partition,offset,value", "", "{p} {o} {bytes}"},
     {"pairs:value", "", "", "partition={p} offset={o} value={value}"},

@@ -25,12 +25,14 @@ public:
         std::string_view const status = below(2) == 0 ? "failed" : "ok";
         switch (style) {
             case 0:
-                return fmt::format(R"({{"id": "o{}", "status": "{}", "error": {}}})", number,
-                                   status, below(2) == 0 ? "null" : "\"timeout\"");
+                return fmt::format(
+                    R"({{"id": "o{}", "status": "{}", "partition": {}, "offset": {}}})", number,
+                    status, below(2), below(2) == 0 ? "null" : std::to_string(number));
             case 1:
                 return fmt::format("{},{},{}", number, below(3), status);
             case 2:
-                return fmt::format("id={} offset={} status={}", number, below(9), status);
+                return fmt::format("id={} partition={} offset={} status={}", number, below(2),
+                                   below(9), status);
             case 3:
                 return fmt::format("\"u{}\"{}", number, below(2) == 0 ? " paid" : "");
             case 4:
@@ -147,26 +149,24 @@ TEST_CASE("lists: named formats give the exact verdict, whatever the payloads ar
     });
 }
 
-TEST_CASE("lists: detection never passes a loss or a copy, and never fails a sound log",
+TEST_CASE("lists: without named formats no loss or copy passes, and no sound log fails",
           "[check]") {
     std::size_t runs = 0;
     std::size_t questions = 0;
-    for_each_run([&](const ListWriter& /*first*/, const ListWriter& second, Planted planted,
+    for_each_run([&](const ListWriter& first, const ListWriter& second, Planted planted,
                      const std::string& sent, const std::string& received) {
         for (bool const is_told : {false, true}) {
             auto const outcome = check_texts(
                 {{}, {}, {.is_complete = is_told, .is_idempotent = is_told}}, sent, received);
-            INFO((outcome ? outcome->sent.reading.in_words() + " and " +
-                                outcome->received.reading.in_words()
-                          : ""));
+            bool const is_plain = first.describes_itself && second.describes_itself;
 
             CHECK(result_of(outcome) != (planted == Planted::nothing ? "FAIL" : "PASS"));
-            runs += second.is_detected ? 1 : 0;
-            questions += second.is_detected && !outcome ? 1U : 0U;
+            runs += is_plain ? 1 : 0;
+            questions += is_plain && !outcome ? 1U : 0U;
         }
     });
     // A `check` that always asks would never be wrong either.
-    CHECK(questions * 50 < runs);
+    CHECK(questions * 5 < runs);
 }
 
 TEST_CASE("lists: damaged lists get a verdict or a question", "[check]") {

@@ -1,4 +1,4 @@
-// `check --csv` finds out which cells of two lists are messages, places and answers.
+// `check --csv` judges lists that describe themselves or are named, and asks about others.
 #include "reports/import/cells.h"
 #include "reports/import/check_lists.h"
 
@@ -26,6 +26,7 @@ std::string judged(std::string sent, std::string received, const ListCheck& chec
                          : fmt::format("{}", fmt::join(codes, " "));
 }
 
+const auto asks = Catch::Contains(" check --csv ");  // a question prints commands
 const ListCheck complete{.known = {.is_complete = true}};
 
 ListCheck with_second_as(std::string_view format) {
@@ -48,16 +49,16 @@ TEST_CASE("lists: the judge finds a loss at every offset that a history may have
     auto const last =
         static_cast<std::uint64_t>(GENERATE(as<std::int64_t>{}, 100, 1'000'000'000'000'000,
                                             number_max + 5, number_max + 100, offset_max));
-    auto const [heading, row] =
-        GENERATE(std::pair{"value,offset~", "{0},{1}~"}, std::pair{"", "0 {1} {0}~"},
-                 std::pair{"value;offset~", "{0};{1}.0~"},
-                 std::pair{"", R"({{"value": "{0}", "offset": {1}}}~)"},
-                 std::pair{"", "ConsumerRecord(offset={1}, value=b'{0}')~"},
-                 std::pair{"", "offset={1} value={0}~"});
+    auto const [format, heading, row] =
+        GENERATE(std::tuple{"", "value,offset~", "{0},{1}~"}, std::tuple{"", "", "0 {1} {0}~"},
+                 std::tuple{"", "value;offset~", "{0};{1}.0~"},
+                 std::tuple{"json", "", R"({{"value": "{0}", "offset": {1}}}~)"},
+                 std::tuple{"python", "", "ConsumerRecord(offset={1}, value=b'{0}')~"},
+                 std::tuple{"logfmt", "", "offset={1} value={0}~"});
     INFO(row << last);
 
-    CHECK(judged("offset,value~" + rows_up_to(last, "{1},{0}~"),
-                 heading + rows_up_to(last, row, 4)) == "LOST_ACKED");
+    CHECK(judged("offset,value~" + rows_up_to(last, "{1},{0}~"), heading + rows_up_to(last, row, 4),
+                 {.received = {.format = parse_format(format).value()}}) == "LOST_ACKED");
 }
 
 TEST_CASE("lists: the message about too large an offset names the largest one", "[check]") {
@@ -83,17 +84,15 @@ TEST_CASE("lists: times in a column without a name are no offsets", "[check]") {
     std::string const sent = rows_up_to(0, "{0}~");
     std::string const twice = rows_up_to(1'700'000'000'000, "{1} {0}~") + "1700000000001 m3";
 
-    CHECK(judged(sent, twice, {.known = {.is_idempotent = true}}) == "INCONCLUSIVE");
-    CHECK(judged(sent, "offset value~" + twice, {.known = {.is_idempotent = true}}) == "DUPLICATE");
+    CHECK_THAT(judged(sent, twice, {.known = {.is_idempotent = true}}), asks);
+    CHECK(judged(sent, twice,
+                 {.received = {.columns = parse_columns("offset,value").value()},
+                  .known = {.is_idempotent = true}}) == "DUPLICATE");
 }
 
 TEST_CASE("lists: two lists in one layout keep the offsets that headings name", "[check]") {
-    auto const [heading, row] =
-        GENERATE(std::pair{"partition,offset,value~", "0,{1},{0}~"},
-                 std::pair{"", R"({{"partition": 0, "offset": {1}, "payload": "{0}"}}~)"},
-                 std::pair{"", "partition=0 offset={1} value={0}~"},
-                 std::pair{"partition,offset,value,status~", "0,{1},{0},failed~"});
-    INFO(row);
+    std::string const heading = "partition,offset,value~";
+    std::string_view const row = "0,{1},{0}~";
 
     CHECK(judged(heading + rows_up_to(9, row), heading + rows_up_to(9, row, 4)) == "LOST_ACKED");
 }
@@ -106,8 +105,7 @@ TEST_CASE("lists: numbers within equal lines are no offsets without headings", "
 }
 
 TEST_CASE("lists: a failed send is no lost line of a list in the same layout", "[check]") {
-    CHECK_THAT(judged("0 0 m0~0 -1 m1~0 1 m2", "0 0 m0~0 1 m2", complete),
-               Catch::Contains("several formats"));
+    CHECK_THAT(judged("0 0 m0~0 -1 m1~0 1 m2", "0 0 m0~0 1 m2", complete), asks);
 }
 
 TEST_CASE("lists: a line with an offset and no message is a record", "[check]") {
@@ -138,19 +136,17 @@ TEST_CASE("lists: equal payloads take their partitions from the other list in tu
 }
 
 TEST_CASE("lists: a key that agrees does not hide a changed payload", "[check]") {
-    std::string const heading = GENERATE("", "id,payload~");
-    std::string const question = judged(heading + "k1,apple~k2,pear~k3,plum~k4,fig",
-                                        heading + "k1,apple~k2,peal~k3,plum~k4,fig");
-
-    CHECK_THAT(question, Catch::Contains("\n  FAIL, if") && Catch::Contains("\n  PASS, if"));
+    CHECK_THAT(judged("k1,apple~k2,pear~k3,plum~k4,fig", "k1,apple~k2,peal~k3,plum~k4,fig"),
+               Catch::Contains("if the lines have columns"));
+    CHECK(judged("id,payload~k1,apple~k2,pear", "id,payload~k1,apple~k2,peal") == "PHANTOM");
     CHECK_THAT(judged("customer-1,a~customer-2,b~customer-3,c",
                       "0,0,customer-1,a~0,1,customer-2,x~0,2,customer-3,c"),
-               Catch::Contains("several formats"));
+               asks);
 }
 
-TEST_CASE("lists: times and references beside the messages may differ", "[check]") {
-    CHECK(judged("m1,10:00:01~m2,10:00:02~m3,10:00:03", "m1,10:00:01~m2,10:00:05~m3,10:00:06") ==
-          "PASS");
+TEST_CASE("lists: times and references beside the messages accuse nobody", "[check]") {
+    CHECK_THAT(judged("m1,10:00:01~m2,10:00:02~m3,10:00:03", "m1,10:00:01~m2,10:00:05~m3,10:00:06"),
+               Catch::Contains("if the lines have columns"));
     CHECK(judged("value,ack,ref~m1,ok,req-1~m2,ok,req-2~m3,ok,req-3",
                  "value,ref~m1,req-1~m2,req-2-retry~m3,req-3") == "PASS");
 }
@@ -178,20 +174,17 @@ TEST_CASE("lists: records of another topic prove no loss", "[check]") {
                  list("{0}~{1},0,apple~{1},2,plum~{2},0,fig~{2},1,kiwi")) == "LOST_ACKED");
 }
 
-TEST_CASE("lists: a status that the consumer got too is no sure answer", "[check]") {
-    CHECK_THAT(
-        judged("id,status~o1,ok~o2,failed~o3,ok", "offset,id,status~0,o1,ok~2,o3,ok", complete),
-        Catch::Contains("several formats"));
-    CHECK(judged("id,offset,status~o1,0,ok~o2,1,failed~o3,2,ok", "0 0 o1~0 2 o3", complete) ==
-          "INCONCLUSIVE");
+TEST_CASE("lists: a status that may be payload is no answer", "[check]") {
+    CHECK_THAT(judged("id,status~o1,ok~o2,failed~o3,ok", "o1~o3", complete), asks);
+    CHECK_THAT(judged("value,status~o1,ok~o2,failed~o3,ok", "value,status~o1,ok~o3,ok", complete),
+               asks);
 }
 
 TEST_CASE("lists: no word for an abort passes unless the isolation level is known", "[check]") {
     auto const [heading, committed, aborted] = GENERATE(
         std::tuple{"outcome", "committed", "aborted"}, std::tuple{"outcome", "ok", "ROLLED_BACK"},
         std::tuple{"error", "", "TransactionAbortedException"},
-        std::tuple{"aborted", "false", "true"}, std::tuple{"committed", "true", "false"},
-        std::tuple{"ack,txn", "ok,commit", "ok,abort"});
+        std::tuple{"aborted", "false", "true"}, std::tuple{"committed", "true", "false"});
     std::string const sent =
         fmt::format("value,offset,{0}~a,0,{1}~b,2,{2}~c,4,{1}", heading, committed, aborted);
     ListCheck const read_committed{.known = {.is_read_committed = true}};
@@ -204,20 +197,22 @@ TEST_CASE("lists: no word for an abort passes unless the isolation level is know
 }
 
 TEST_CASE("lists: an unknown answer beside successes may be an abort", "[check]") {
-    CHECK_THAT(judged("value,offset,outcome~a,0,ok~b,1,wycofane~c,2,ok", "0 0 a~0 1 b~0 2 c"),
-               Catch::Contains("\"wycofane\" in column \"outcome\""));
+    CHECK_THAT(judged("value,offset,outcome~a,0,ok~b,1,wycofane~c,2,ok", "0 0 a~0 1 b~0 2 c",
+                      {.known = {.is_read_committed = true}}),
+               Catch::Contains("\"wycofane\" in line 3"));
+    CHECK_THAT(judged("value,ack,txn~a,ok,commit~b,ok,abort", "a~b"), asks);
     CHECK(judged("value,error~a,~b,Connection aborted~c,", "a~c", complete) == "PASS");
 }
 
 TEST_CASE("lists: keys and counts hide no copy", "[check]") {
     ListCheck const exact{.known = {.is_complete = true, .is_idempotent = true}};
 
-    CHECK(judged("a~b~c", "7 0 0 a~8 0 1 b~9 0 2 c~8 0 3 b", exact) == "DUPLICATE");
-    CHECK(judged("a~b~c", "11\ta~12\tb~13\tc~12\tb", exact) == "INCONCLUSIVE");
+    CHECK_THAT(judged("a~b~c", "7 0 0 a~8 0 1 b~9 0 2 c~8 0 3 b", exact), asks);
+    CHECK_THAT(judged("a~b~c", "11\ta~12\tb~13\tc~12\tb", exact), asks);
     CHECK(judged("a~b", "value,count~a,1~b,2", exact) == "INCONCLUSIVE");
     CHECK_THAT(judged(R"({"order": "o1", "value": 10}~{"order": "o2", "value": 10})",
                       R"({"order":"o1","value":10}~{"order":"o1","value":10})", exact),
-               Catch::Contains("several formats"));
+               asks);
 }
 
 TEST_CASE("lists: no number beside an answer overrules it", "[check]") {
@@ -234,12 +229,9 @@ TEST_CASE("lists: tombstones count as the tools print them", "[check]") {
     CHECK(judged("key,value~k1,a~k2,", "a~null", complete) == "PASS");
 }
 
-TEST_CASE("lists: what consumers commonly print is detected", "[check]") {
+TEST_CASE("lists: the output of the console consumer describes itself", "[check]") {
     for (auto const& [sent, first, second] :
-         {std::tuple{"a~b", "offset = 0, key = null, value = a~", "offset = 1, key = k, value = b"},
-          {"a~b", "t 0 0 a~", "u 0 0 b"},
-          {"1~2", "null\t1~", "null\t2"},
-          {"id,name~1,al~2,bo", "1,al~", "2,bo"},
+         {std::tuple{"a~b", "Offset:0\tkey\ta~", "Offset:1\tkey\tb"},
           {"a~b", "Partition:0 | Offset:0 | a~", "Partition:0 | Offset:1 | b"},
           {"a~b", "a~",
            "b~[2027-01-04 10:00:00,123] ERROR Error processing message, terminating consumer "
@@ -266,6 +258,9 @@ TEST_CASE("lists: a named format refuses the first line that does not fit", "[ch
           {"verifiable", R"({"name":"records_consumed","count":2})", "--verbose"},
           {"counted", "      1 a~b", "line 2: no count"},
           {"counted", "99999999999 a", "the counts exceed"},
+          {"regex:(?P<value>", "a", "missing )"},
+          {"regex:(?P<id>.*)", "a", "it needs a group (?P<value>..)"},
+          {"regex:got (?P<value>.*)", "a", "1 lines do not match"},
           {"table", "a~b", "no heading with a border"}}) {
         INFO(format << " " << received);
         CHECK_THAT(judged("a~b", received, with_second_as(format)), Catch::Contains(words));
