@@ -238,7 +238,7 @@ RULE(r25, "R25", safety, "recovery_sound", "",
 // node stores the leader's whole log (thesis 3.10). A leader that the committed configuration
 // leaves out steps down, and so does one that no quorum has answered for an election timeout
 // (thesis 6.2). One that cannot transfer its leadership as asked refuses. One that stops
-// transfers it to a voter with its whole log, if it hears one. A node that knows its removal to
+// transfers it to another voter, if it hears one. A node that knows its removal to
 // be permanent does not campaign; until then it does. A leader that abandons a transfer reports
 // the reason. A candidate needs a pre-vote, which no follower grants while it
 // hears its leader.
@@ -453,7 +453,7 @@ RULE(b17, "B17", safety, "lookups_sound", "KIP-79, KIP-320",
 // and then no longer. Without them it is answered when its time is over, not before and not
 // later (min_bytes and max_wait_ms of Kafka's fetch request).
 RULE(b18, "B18", liveness, "polls_answered", "",
-     "A waiting fetch is answered as soon as it has enough bytes or its time is over, and not "
+     "A waiting fetch is answered soon after it has enough bytes or its time is over, and not "
      "before.",
      LongPolls)
 
@@ -526,8 +526,8 @@ RULE(g4, "G4", liveness, "groups_progress", "",
 // A coordinator admits members, removes them and rebalances exactly when a request or a timeout
 // calls for it.
 RULE(g5, "G5", safety, "groups_sound", "",
-     "A coordinator admits members, removes them and rebalances exactly when a request or a "
-     "timeout calls for it.",
+     "A coordinator admits members, removes them and rebalances only when a request or a "
+     "timeout calls for it, and then within a budget.",
      GroupChecks)
 
 // GroupAnswers

@@ -1,4 +1,4 @@
-// The efficiency rules: one budget for each counter.
+// The efficiency rules: one budget for each counter, and for each wait.
 //
 // A budget is either a limit that the operator has configured, or far above what any sensible
 // policy needs. It never describes how the broker decides. The tests of broker_core/, above all the
@@ -91,6 +91,34 @@ BUDGET(events, "L5.work", 1,  // for each one that usual_events() expects
        "brokers and clients handled {0} events")
 #undef BUDGET
 // clang-format on
+
+/// How long a broker may take to act on what is due. It may gather work, or round its timers.
+inline constexpr broker::Duration lateness{50'000'000};
+
+/// How long a coordinator may wait for further members, once all that it knows have joined.
+inline broker::Duration wait_for_members(const broker::GroupTuning& tuning,
+                                         broker::Duration rebalance_timeout) {
+    return tuning.initial_delay * 2 + rebalance_timeout / 2;
+}
+
+/// How long a leader may keep a partition that its preferred replica could lead. A broker that has
+/// handed over before may suspect that replica, and back off.
+inline broker::Duration wait_for_hand_back(const broker::Tuning& tuning, bool has_handed_over) {
+    broker::Duration const wait =
+        tuning.broker.preferred_leader_after + tuning.raft.election_timeout;
+    return has_handed_over ? (wait + tuning.raft.stall_timeout + tuning.wal.group_window) * 16
+                           : wait * 2;
+}
+
+/// How long a leader may keep records beyond their retention time.
+inline broker::Duration wait_for_retention(const broker::Tuning& tuning) {
+    return (tuning.raft.election_timeout + broker::Duration{1'000'000'000}) * 2;
+}
+
+/// How long a follower may lag and still count as in sync: four times the documented lag.
+inline broker::Duration lag_in_sync(const broker::Tuning& tuning) {
+    return tuning.raft.election_timeout * 4;
+}
 
 }  // namespace budgets
 

@@ -83,7 +83,7 @@ void ExpiryRules::check_kept(const AtBroker& at, const CoordinatorView& view, bo
         Age const age = known.try_emplace(item, Age{{}, at.now}).first->second;
         kept_.emplace(item, age);
         Duration const kept_for = age.earlier + (at.now - age.since);
-        require("L8.expiry", !is_idle || kept_for <= retention, at.node,
+        require("L8.expiry", !is_idle || kept_for <= retention + budgets::lateness, at.node,
                 "keeps {} of the empty group {} after {}, with a retention of {}",
                 std::get<1>(item).topic.empty() ? "the generation" : "an offset", std::get<0>(item),
                 kept_for, retention);

@@ -365,7 +365,8 @@ void RebalanceRules::check_rebalance(const GroupView& before, const GroupView& a
 }
 
 void RebalanceRules::begin_rebalance(const GroupView& before, const GroupView& after, Time now) {
-    began_ = overdue_from_ = now;
+    began_ = overdue_from_ = complete_since_ = now;
+    joined_ = 0;
     settles_at_ = before.members.empty() ? now + limits_.initial_delay : now;
     shortest_timeout_ = longest_timeout_ = rebalance_timeout_of(after);
     for (auto& [id, session] : sessions_) {
@@ -407,13 +408,14 @@ void RebalanceRules::check_generation(const GroupView& after, Time now) {
 }
 
 void RebalanceRules::check_timeouts(const GroupView& group, Time now) {
+    Time const before = now - budgets::lateness;
     std::size_t joined = 0;
     for (const MemberView& member : group.members) {
         const Session& session = sessions_[member.id];
         joined += session.joins.empty() ? 0U : 1U;
-        bool const is_silent = now > session.latest_start + member.session_timeout;
+        bool const is_silent = before > session.latest_start + member.session_timeout;
         bool const owes_sync = group.is_formed() && session.owes_sync_since &&
-                               now > *session.owes_sync_since + longest_timeout_;
+                               before > *session.owes_sync_since + longest_timeout_;
         if (session.unanswered.empty() && (is_silent || owes_sync)) {
             report("G5.kept", [&] {
                 return fmt::format(
@@ -425,10 +427,14 @@ void RebalanceRules::check_timeouts(const GroupView& group, Time now) {
     if (group.state != GroupState::preparing) {
         return;
     }
+    if (std::exchange(joined_, joined) != joined || joined < group.members.size()) {
+        complete_since_ = now;
+    }
+    bool const has_waited =
+        before > complete_since_ + budgets::wait_for_members(limits_, longest_timeout_);
     if (joined == 0) {
         overdue_from_ = now;  // without a leader, static members get another timeout
-    } else if (now > settles_at_ &&
-               (joined == group.members.size() || now > overdue_from_ + longest_timeout_)) {
+    } else if (before > settles_at_ && (has_waited || before > overdue_from_ + longest_timeout_)) {
         report("G5.late", [&] {
             return fmt::format("still rebalances after {} ms; {} of {} members have joined",
                                (now - began_).nanoseconds() / 1'000'000, joined,

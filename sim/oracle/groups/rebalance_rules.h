@@ -7,7 +7,7 @@
 //   G5.needless   a rebalance begins though members and subscriptions are the same
 //   G5.missing    they change, or the leader asks for a rebalance, and none begins
 //   G5.early      a generation forms without the JoinGroup of a member
-//   G5.late       it does not form though all have joined, or the timeout is over
+//   G5.late       it does not form though all have long joined, or the timeout is over
 //   G5.protocol   its protocol has not won the members' vote, or its leader has not joined
 //
 // Each timeout is known only within bounds: it restarts between the arrival of a request and its
@@ -77,6 +77,8 @@ private:
     std::map<std::string, Session, std::less<>> sessions_;  // by member id
     Time began_;                                            // the present rebalance
     Time overdue_from_;          // its timeout runs from here at the latest
+    std::size_t joined_ = 0;     // members that wait for it to end
+    Time complete_since_;        // they have been all members, and no other has come
     Time settles_at_;            // it does not end before
     Duration shortest_timeout_;  // bounds of the rebalance timeout, as members come and go
     Duration longest_timeout_;

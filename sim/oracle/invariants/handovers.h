@@ -1,5 +1,5 @@
 // Handovers: a leader that leaves on purpose spares its clients an election timeout (Raft thesis
-// 3.10). successors.h checks whom it chooses.
+// 3.10). successors.h checks the transfer itself.
 //
 //   R26.unoffered  a stopping leader hears another voter, and waits for no transfer
 //   R26.untold     a successor stores the whole log, and the leader sends it no timeout_now

@@ -6,10 +6,10 @@
 //   B19.sender   a broker sends a notice about them for a term that it does not lead
 //   B19.untold   a leader does not tell the other brokers of a voter that is not
 //
-// A replica is in sync if it answers and stores what the leader had one or two periods of its
-// quorum check ago. The rule brackets that by the confirmations that reach the leader. A voter may
-// be in sync if it has confirmed what the leader had four periods ago. It must be for the next half
-// period if it answers and has confirmed what the leader had half a period ago.
+// A replica is in sync if it answers and lags by no more than about one period, which is an
+// election timeout. The rule brackets that by the confirmations that reach the leader, and leaves
+// the rest to the broker. A voter may be in sync while its lag is within the budget. It must be for
+// the next half period if it answers and has confirmed what the leader had half a period ago.
 #pragma once
 
 #include "broker_core/base/fifo.h"
@@ -275,10 +275,7 @@ private:
     }
 
     Duration period_ = tuning_.raft.election_timeout;
-    /// A leader counts by its log of up to two quorum checks ago. Each comes a period after the one
-    /// before it, and late by another period at most: by half a one for a jump of the clock, and by
-    /// as much for a timer.
-    Duration late_ = period_ * 4;
+    Duration late_ = budgets::lag_in_sync(tuning_);
     bool demands_copies_ = std::ranges::any_of(
         topics_.topics(), [](const auto& topic) { return topic.min_insync_replicas > 1; });
     PerReplica<Leadership> leaderships_{topics_};

@@ -1,12 +1,10 @@
 // LeaderReturns: L10, a leader hands over to the preferred replica.
 //
 // The rule counts by the clock of the leader and by what it knows: in every step for a while, the
-// preferred replica was another one, in sync, with free space, and not about to stop. The limit is
-// the longest wait that the broker's earlier transfers allow (HandBack). To begin a transfer is
-// enough: messages may be lost, and the successor may fail meanwhile.
+// preferred replica was another one, in sync, with free space, and not about to stop. To begin a
+// transfer is enough: messages may be lost, and the successor may fail meanwhile.
 #pragma once
 
-#include "broker_core/broker/hand_back.h"
 #include "sim/clients/user_partitions.h"
 #include "sim/oracle/invariants/checker.h"
 #include "sim/oracle/progress_watch.h"
@@ -31,12 +29,7 @@ public:
         if (!should_return) {
             return;
         }
-        Duration const longest = broker::HandBack::longest_wait(tuning_);
-        Duration wait = tuning_.broker.preferred_leader_after;
-        for (; transfers > 0 && wait < longest; --transfers) {
-            wait = wait * 2;
-        }
-        Duration const limit = std::min(wait, longest) + tuning_.raft.election_timeout;
+        Duration const limit = budgets::wait_for_hand_back(tuning_, transfers > 0);
         require("L10", !able_[e].lasted(limit, e.now), e.node,
                 "has led {} for {} although the preferred replica could have led it all the time",
                 e.model.name, limit);

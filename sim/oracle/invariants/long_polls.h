@@ -2,7 +2,7 @@
 //
 // A consumer says how long its fetch may wait, and for how many bytes. The broker keeps it until so
 // many records are there or that time is over, by its own clock. A record is there once the broker
-// knows it to be committed.
+// knows it to be committed. The answer is then due within budgets::lateness.
 //
 // The rule judges only the oldest request of a connection, as answers keep their order. It skips
 // fetches for which the broker read files of the log or confirmed its leadership, and those of a
@@ -75,7 +75,8 @@ private:
     struct Fetch {
         std::uint32_t connection = 0;
         std::int32_t correlation_id = 0;
-        Time ends = {};  // by the clock of the broker; 0 until it is the oldest of its connection
+        Time ends = {};  // when the answer is due; 0 until it is the oldest of its connection
+        Time ready_since = Time::never();  // its records are committed; by the clock of the broker
         bool excused = false;
         bool is_seen = false;  // looked at when it arrived
     };
@@ -85,7 +86,7 @@ private:
         std::optional<std::uint32_t> arrival;  // the connection on which one arrived in this step
     };
 
-    bool still_waits(const AtBroker& e, Fetch& fetch, Time wakes_at) {
+    bool still_waits(const StepEnded& e, Fetch& fetch, Time wakes_at) {
         const Connection& connection = network_->connections().at(fetch.connection);
         if (connection.arrived == 0 || !connection.carries_answers() ||
             connection.expected.front().correlation_id > fetch.correlation_id) {
@@ -99,21 +100,26 @@ private:
         if (tag != connection.expected.begin() || connection.scheduled.room) {
             return true;
         }
-        fetch.ends = tag->wait_ends;
+        bool const is_ready = available(e, *tag, 0) >= tag->min_bytes;
+        fetch.ready_since = is_ready ? std::min(fetch.ready_since, e.now) : Time::never();
+        fetch.ends = std::min(tag->wait_ends, fetch.ready_since) + budgets::lateness;
         waiting_[e.node - 1].first_end = std::min(waiting_[e.node - 1].first_end, fetch.ends);
         auto const demand = [&](RuleId id, bool holds, const char* what) {
             return require(id, holds, e.node,
                            "keeps fetch {} for {} from offset {}, which may wait {} and has waited "
                            "{}: {}",
                            tag->correlation_id, model_[PartitionId{tag->partition}].name,
-                           tag->fetch_offset, tag->max_wait, e.now - (fetch.ends - tag->max_wait),
-                           what);
+                           tag->fetch_offset, tag->max_wait,
+                           e.now - (tag->wait_ends - tag->max_wait), what);
         };
+        bool const wakes_in_time = wakes_at <= fetch.ends;
+        bool const is_overdue =
+            e.now >= fetch.ends && std::holds_alternative<broker::DeadlineReached>(e.cause);
         if (!fetch.excused &&
-            demand("B18.late", available(e, *tag, 0) < tag->min_bytes,
+            demand("B18.late", !is_ready || (wakes_in_time && !is_overdue),
                    "the records for it are committed") &&
-            demand("B18.overdue", e.now < fetch.ends, "its time is over")) {
-            demand("B18.asleep", wakes_at <= fetch.ends,
+            demand("B18.overdue", !is_overdue, "its time is over")) {
+            demand("B18.asleep", wakes_in_time,
                    "the broker asks for no wake-up when its time is over");
         }
         return true;

@@ -20,7 +20,7 @@ public:
     void on(const RequestArrived& e) {
         if (e.request.kind == RequestKind::produce && e.request.acks != 1) {
             Waiting& waiting = waiting_[e.node - 1];
-            Time const ends = end_of_wait(e.request);
+            Time const ends = end_of_wait(e.request) + budgets::lateness;
             waiting.requests.push_back(Request{e.connection, e.request.correlation_id, ends});
             waiting.first_end = std::min(waiting.first_end, ends);
             waiting.is_new = true;

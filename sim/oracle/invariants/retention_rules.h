@@ -134,9 +134,8 @@ private:
     /// only from time to time.
     [[nodiscard]] bool exceeds(Limits limits, std::uint64_t bytes, const EntryInfo& oldest,
                                Time wall) const {
-        Duration const patience = tuning_.raft.election_timeout + Duration{1'000'000'000};
         return (limits.bytes != 0 && bytes > limits.bytes + tuning_.wal.segment_bytes) ||
-               limits.is_old(oldest, wall - patience);
+               limits.is_old(oldest, wall - budgets::wait_for_retention(tuning_));
     }
 
     /// Whether the leader could delete its first batch, and has no deletion under way.

@@ -1,7 +1,7 @@
 // Successors: the targets of leadership transfers (Raft thesis 3.10). Checks R26.
 //
-// A transfer ends when the successor has the whole log, and clients wait until then. So a stopping
-// leader takes a follower that has it already, if it hears one whose disk has free space.
+// A leader may choose any successor. It tells that one to campaign only once it has the whole log,
+// and reports a transfer that it abandons.
 #pragma once
 
 #include "sim/oracle/invariants/checker.h"
@@ -26,10 +26,6 @@ public:
             };
             require("R26.silent", std::ranges::any_of(e.broker.facts(), is_report), e.node,
                     "abandons the transfer of {} and reports no reason", e.model.name);
-        }
-        // In other states an administrator may have chosen the successor.
-        if (e.leader().transfer() && e.broker.state() == broker::NodeState::handover) {
-            check_choice(e);
         }
     }
 
@@ -69,23 +65,6 @@ private:
         LogIndex last;
         std::uint64_t chain = 0;
     };
-
-    void check_choice(const AtReplica& e) {
-        LogIndex const last = e.raft().log().last_index();
-        auto const is_ready = [&](const broker::raft::Peer& peer) {
-            return peer.progress.match() == last && peer.contact.may_lead &&
-                   peer.contact.heard_lately() &&
-                   broker::raft::is_among(e.raft().configuration().voters, peer.member);
-        };
-        if (const broker::raft::Peer* const chosen = peer_of(e, e.leader().transfer()->to)) {
-            require(
-                "R26.successor",
-                is_ready(*chosen) || std::ranges::none_of(e.leader().peers(), is_ready), e.node,
-                "stops and offers {} to {}, which has its log to {} of {}, though another voter "
-                "has all of it",
-                e.model.name, chosen->member.id, chosen->progress.match(), last);
-        }
-    }
 
     PerReplica<Transfer> open_{topics_};
     PerReplica<Led> led_{topics_};

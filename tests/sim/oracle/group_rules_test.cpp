@@ -247,7 +247,8 @@ TEST_CASE_METHOD(Rebalances, "G5: a member goes when its session ends", "[oracle
         GENERATE(table<Duration, bool, std::string>({{1299_ms, true, "G5.removed"},
                                                      {1299_ms, false, ""},
                                                      {1300_ms, true, ""},
-                                                     {1301_ms, false, "G5.kept"}}));
+                                                     {1350_ms, false, ""},
+                                                     {1351_ms, false, "G5.kept"}}));
 
     rules.on_step(stable, removes ? without : stable, nullptr, Time{} + at);
 
@@ -268,12 +269,25 @@ TEST_CASE_METHOD(Rebalances, "G5: of unchanged members only the leader causes a 
     CHECK(broken() == rule);
 }
 
+TEST_CASE_METHOD(Rebalances, "G5: a coordinator waits for more members within a budget",
+                 "[oracle]") {
+    GroupView const preparing = group_of(GroupState::preparing, 1, {"a", "b"});
+    rules.on_step(stable, preparing, join("a"), Time{});
+    rules.on_step(preparing, preparing, join("b"), Time{});
+    Duration const timeout = preparing.members.front().rebalance_timeout;
+
+    rules.on_step(preparing, preparing, nullptr, Time{} + timeout / 2);
+    CHECK(broken().empty());
+    rules.on_step(preparing, preparing, nullptr, Time{} + timeout + 51_ms);
+    CHECK(broken() == "G5.late");
+}
+
 TEST_CASE_METHOD(Rebalances, "G5: a generation forms when all have joined", "[oracle]") {
     GroupView const preparing = group_of(GroupState::preparing, 1, {"a", "b"});
     GroupView const formed = group_of(GroupState::completing, 2, {"a", "b"});
     rules.on_step(stable, preparing, join("a"), Time{});
     auto const [joins, forms, rule] = GENERATE(table<bool, bool, std::string>(
-        {{true, true, ""}, {true, false, "G5.late"}, {false, true, "G5.early"}}));
+        {{true, true, ""}, {true, false, ""}, {false, true, "G5.early"}}));
 
     rules.on_step(preparing, forms ? formed : preparing, joins ? join("b") : nullptr,
                   Time{} + 10_ms);

@@ -23,13 +23,12 @@ Time leader_clock_at(std::int64_t second) {
 TEST_CASE("L10: a leader that never hands over to the preferred replica is found", "[sim]") {
     WatchedCluster cluster{3, 0, 3};
     LeaderReturns rule{cluster.evidence(returning(Duration{1'000'000'000}))};
-    std::int64_t const back_at = GENERATE(0, 5, 8);  // seconds; 0: never
-    for (std::int64_t second = 1; second <= 12; ++second) {
+    std::int64_t const back_at = GENERATE(0, 100, 150);  // seconds; 0: never
+    for (std::int64_t second = 1; second <= 200; ++second) {
         rule.look({2, cluster.partition(), leader_clock_at(second)}, second != back_at, 3);
     }
 
-    // After three transfers the bound is eight times the wait and an election timeout; a break
-    // begins it anew.
+    // A break begins the wait anew.
     CHECK(cluster.fired("L10") == (back_at == 0));
 }
 
@@ -37,7 +36,7 @@ TEST_CASE("L10: only earlier transfers allow a longer wait", "[sim]") {
     WatchedCluster cluster{3, 0, 3};
     LeaderReturns rule{cluster.evidence(returning(Duration{1'000'000'000}))};
     std::uint64_t const transfers = GENERATE(0U, 1U, 100U);
-    for (std::int64_t second = 1; second <= 3; ++second) {
+    for (std::int64_t second = 1; second <= 5; ++second) {
         rule.look({2, cluster.partition(), leader_clock_at(second)}, true, transfers);
     }
 

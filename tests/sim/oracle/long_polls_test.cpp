@@ -58,7 +58,10 @@ protocol::ProduceResponse two_parts(protocol::KafkaError second) {
 
 TEST_CASE("B18: a fetch waits although a record for it is committed", "[sim]") {
     Polled behind{1};  // offset 1 is committed
-    behind.step_over(Time{} + Duration{1'000'000'000});
+    Time const now = Time{} + Duration{1'000'000'000};
+    behind.step_over(now);
+    CHECK(behind.fired_all().empty());  // it may linger
+    behind.step_over(now + budgets::lateness);
     CHECK(behind.fired_all() == "B18");
 
     Polled at_the_end{2};
@@ -77,16 +80,18 @@ TEST_CASE("B18: a fetch needs proof of leadership while another is answered firs
     bench.settle();  // offset 4 is committed, and the broker may still wait for the proof
 
     bench.step_over(now);
+    bench.step_over(now + budgets::lateness);
 
     CHECK(bench.fired_all().empty());
 }
 
 TEST_CASE("B18: a fetch waits although its time is over", "[sim]") {
     Polled bench{2};
-    bench.step_over(bench.tag.wait_ends - Duration{1});
+    Time const due = bench.tag.wait_ends + budgets::lateness;
+    bench.step_over(due - Duration{1});
     CHECK(bench.fired_all().empty());
 
-    bench.step_over(bench.tag.wait_ends);
+    bench.step_over(due);
 
     CHECK(bench.fired_all() == "B18");
 }

@@ -44,12 +44,12 @@ TEST_CASE("B20: a produce request waits longer than its producer allows", "[sim]
     bench.step_over(bench.arrived, false);
     CHECK(bench.fired_all().empty());  // the broker wakes up in time
 
-    bench.step_over(bench.arrived + wait - Duration{1}, true);
+    bench.step_over(bench.arrived + budgets::lateness + wait - Duration{1}, true);
     CHECK(bench.fired_all().empty());
-    bench.step_over(bench.arrived + wait, false);
+    bench.step_over(bench.arrived + budgets::lateness + wait, false);
     CHECK(bench.fired_all().empty());  // its timers come next
 
-    bench.step_over(bench.arrived + wait, true);
+    bench.step_over(bench.arrived + budgets::lateness + wait, true);
 
     CHECK(bench.fired_all() == "B20");
 }
@@ -57,10 +57,10 @@ TEST_CASE("B20: a produce request waits longer than its producer allows", "[sim]
 TEST_CASE("B20: a produce request waits as long as the broker allows, not longer", "[sim]") {
     Waited bench;
     bench.arrive(bench.longest * 30);
-    bench.step_over(bench.arrived + bench.longest - Duration{1}, true);
+    bench.step_over(bench.arrived + budgets::lateness + bench.longest - Duration{1}, true);
     CHECK(bench.fired_all().empty());
 
-    bench.step_over(bench.arrived + bench.longest, true);
+    bench.step_over(bench.arrived + budgets::lateness + bench.longest, true);
 
     CHECK(bench.fired_all() == "B20");
 }
@@ -69,7 +69,7 @@ TEST_CASE("B20: a request with acks=1 waits for the disk alone", "[sim]") {
     Waited bench;
     bench.arrive(Duration{1}, 1);
 
-    bench.step_over(bench.arrived + bench.longest, true);
+    bench.step_over(bench.arrived + budgets::lateness + bench.longest, true);
 
     CHECK(bench.fired_all().empty());
 }
