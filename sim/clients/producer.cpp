@@ -91,12 +91,20 @@ void Producer::work() {
     if (producer_.idempotent && pid_ < 0) {
         ask_producer_id();
     }
+    // The partitions of a broker take turns, or a backlog in one would starve the others.
+    have_had_turn_.clear();
     busy_.for_each([this](std::uint32_t partition) {
-        // Skip a partition whose batches have just left in the request of another partition.
-        if (!partitions_[partition].is_idle()) {
-            work_on(partition);
+        if (std::optional<std::uint32_t> const broker = cluster_.leader(partition)) {
+            if (partition < next_in_turn_[*broker]) {
+                have_had_turn_.emplace_back(partition, *broker);
+            } else {
+                work_on(partition, *broker);
+            }
         }
     });
+    for (const auto& [partition, broker] : have_had_turn_) {
+        work_on(partition, broker);
+    }
 }
 
 void Producer::ask_producer_id() {
@@ -200,22 +208,23 @@ void Producer::expire(std::uint32_t partition) {
     return true;
 }
 
-inline void Producer::work_on(std::uint32_t partition) {
-    std::optional<std::uint32_t> const broker = cluster_.leader(partition);
-    if (!broker || !reach(*broker)) {
+inline void Producer::work_on(std::uint32_t partition, std::uint32_t broker) {
+    // The batches of a partition may just have left in the request of another one.
+    if (partitions_[partition].is_idle() || !reach(broker)) {
         return;
     }
-    while (in_flight(*broker) < producer_.max_in_flight) {
+    while (in_flight(broker) < producer_.max_in_flight) {
         Batch* const batch = next_batch(partition, Linger::holds);
         if (batch == nullptr) {
             return;
         }
         Part const part{partition, batch};
         if (producer_.partitions_per_request > 1) {
-            send_batches(with_others(part, *broker), *broker);
+            send_batches(with_others(part, broker), broker);
         } else {
-            send_batches({&part, 1}, *broker);
+            send_batches({&part, 1}, broker);
         }
+        next_in_turn_[broker] = partition + 1;
     }
 }
 

@@ -47,6 +47,7 @@
 #include "sim/engine/index_set.h"
 
 #include <deque>
+#include <map>
 #include <optional>
 #include <span>
 #include <vector>
@@ -136,7 +137,7 @@ private:
 
     void ask_producer_id();
     void expire(std::uint32_t partition);
-    void work_on(std::uint32_t partition);
+    void work_on(std::uint32_t partition, std::uint32_t broker);
     enum class Linger : std::uint8_t { holds, is_over };
     bool form_batch(std::uint32_t partition, Linger linger);
     /// The batch of the partition that the caller must send now; nullptr: none.
@@ -181,7 +182,9 @@ private:
     ProducerPauses pauses_;
     RetryBudget retry_budget_;
     std::vector<Partition> partitions_;
-    IndexSet busy_;                    // Invariant: holds every partition that is not idle.
+    IndexSet busy_;  // Invariant: holds every partition that is not idle.
+    std::map<std::uint32_t, std::uint32_t> next_in_turn_;                 // by broker: a partition
+    std::vector<std::pair<std::uint32_t, std::uint32_t>> have_had_turn_;  // scratch of work()
     std::uint32_t next_sequence_ = 0;  // numbers the messages; not a Kafka sequence number
     std::uint64_t next_cookie_ = 0;
     std::uint64_t open_messages_ = 0;
