@@ -49,7 +49,7 @@ constexpr std::array<std::string_view, code_count> sentences{
     "message {key} {value} is at offsets {offsets}, as its attempts explain",
     "message {key} {value} had an unknown outcome and was stored",
     "message {key} {value} was lost, which is legal here",
-    "message {key} {value} was acknowledged (offset {offset}) but no client read that far",
+    "message {key} {value} was acknowledged (offset {offset}) but no client read that offset",
     "nothing was acknowledged and nothing was read",
     "message {key} {value} is no longer in the log: compaction may have removed it",
     "{key}: consumer {process} was at offset {from} and then received {to}, as after a rebalance",
@@ -180,9 +180,10 @@ void append_bare_ids(std::string& out, const BareIds& bare) {
     broker::append_text(out, "by bare id  received {}, missing {}, duplicates {}", bare.received,
                         bare.missing, bare.duplicates);
     std::int64_t const total = bare.received + bare.missing;
-    if (total > bare.sent) {
+    std::int64_t const sent = bare.sent + bare.unacknowledged;
+    if (total > sent) {
         broker::append_text(out, "   (received + missing = {} > sent {}: at least {} foreign ids)",
-                            total, bare.sent, total - bare.sent);
+                            total, sent, total - sent);
     }
     out += '\n';
 }

@@ -68,7 +68,8 @@
 //       deletion nor a legal loss can have removed.
 //   J19 Generations may begin again after a deletion of the group, after a legal loss of its
 //       offsets, and if it may have been empty without offsets. Processes with the same `member`
-//       are one member.
+//       are one member. If no commit of a group names its generation, a commit of a member that
+//       records the invocations of its joins belongs to its last assignment, until it joins again.
 // Deleting a topic removes its records: they are not lost, and no client has to read them. A topic
 // that is created again is another key, where a record of the old topic is in the wrong partition.
 //
@@ -115,15 +116,15 @@
 //                          acknowledged.
 // Notes, which never fail a run: DUPLICATE_ALLOWED (extra copies that retries explain), RECOVERED
 // (an INDETERMINATE message was stored), LOST_EXCUSED (a legal loss), UNSEEN (acknowledged, but no
-// client read that far: INCONCLUSIVE), VACUOUS (nothing acknowledged, nothing read: INCONCLUSIVE).
-// Notes for findings that unrecorded events may explain: REMOVED (J14), REWIND_ALLOWED (J13),
-// GAP_ALLOWED (offsets that may hold control entries), RECEIVED_AGAIN (only when comparing lists of
-// sent and received messages: reports/import/verdict.h).
-// Notes for records that a group never handled (J18): COMMITTED_UNHANDLED, SKIPPED_BY_RESET,
-// SKIPPED_BY_ADMIN, SKIPPED_BY_SEEK, EXPIRED_UNHANDLED, NOT_REACHED; for those that it handled
-// again: REPEATED_UNCOMMITTED, REPEATED_BY_ZOMBIE, REPEATED_BY_RESET, REPEATED_BY_REWIND.
-// SUBSCRIBER_GAP: subscribers without a group left due records between them.
-// A history without anomalies is also INCONCLUSIVE if a final read failed (final_reads.h).
+// client read its offset: INCONCLUSIVE), VACUOUS (nothing acknowledged, nothing read:
+// INCONCLUSIVE). Notes for findings that unrecorded events may explain: REMOVED (J14),
+// REWIND_ALLOWED (J13), GAP_ALLOWED (offsets that may hold control entries), RECEIVED_AGAIN (only
+// when comparing lists of sent and received messages: reports/import/verdict.h). Notes for records
+// that a group never handled (J18): COMMITTED_UNHANDLED, SKIPPED_BY_RESET, SKIPPED_BY_ADMIN,
+// SKIPPED_BY_SEEK, EXPIRED_UNHANDLED, NOT_REACHED; for those that it handled again:
+// REPEATED_UNCOMMITTED, REPEATED_BY_ZOMBIE, REPEATED_BY_RESET, REPEATED_BY_REWIND. SUBSCRIBER_GAP:
+// subscribers without a group left due records between them. A history without anomalies is also
+// INCONCLUSIVE if a final read failed (final_reads.h).
 //
 // The function of each rule documents its exact condition. The judge is linear in ops and records,
 // apart from the sorting and searching of groups. It builds Tables (judge_tables.h), then applies

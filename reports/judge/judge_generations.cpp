@@ -20,6 +20,7 @@ struct Term {
     bool has_join = false;
     std::uint32_t assigned = none;   // its first assign
     std::uint32_t committed = none;  // its first acknowledged commit
+    Call last_commit = {};           // the acknowledged one that began last
 
     [[nodiscard]] std::uint32_t joined() const { return has_join ? join.completed : join.began(); }
 };
@@ -31,6 +32,11 @@ public:
         for (const Call& call : group.calls) {
             const History::Op& op = history_.ops()[call.last_op()];
             OpType const outcome = outcome_of(history_, call);
+            commits_name_generations_ |=
+                op.kind == OpKind::commit && membership_of(history_, call).generation != absent;
+            if (op.kind == OpKind::join && call.invoked != none) {
+                joins_[op.process].push_back(call.invoked);
+            }
             if (op.kind == OpKind::delete_group && outcome != OpType::fail) {
                 deletions_.push_back({call.began(), outcome == OpType::ok ? call.completed : none});
             } else if (op.kind == OpKind::leave && outcome != OpType::fail) {
@@ -38,6 +44,9 @@ public:
             } else if (op.kind == OpKind::commit && outcome == OpType::ok && stays(call)) {
                 commits_.push_back(call);
             }
+        }
+        for (auto& [process, invocations] : joins_) {
+            std::ranges::sort(invocations);
         }
         std::ranges::sort(deletions_, {}, &Call::invoked);
         for (std::size_t i = 1; i < deletions_.size(); ++i) {
@@ -51,8 +60,13 @@ public:
             const History::Op& op = history_.ops()[call.last_op()];
             bool const names_generation =
                 op.kind == OpKind::join || op.kind == OpKind::assign || op.kind == OpKind::commit;
-            if (!names_generation || op.type != OpType::ok ||
-                membership_of(history_, call).generation == absent) {
+            if (!names_generation || op.type != OpType::ok) {
+                continue;
+            }
+            if (membership_of(history_, call).generation == absent) {
+                if (op.kind == OpKind::commit && !commits_name_generations_) {
+                    on_bare_commit(call, op.process);
+                }
                 continue;
             }
             std::size_t const term = term_of(call, op);
@@ -62,21 +76,44 @@ public:
                 on_commit(call, term);
             }
         }
+        // A coordinator that has forgotten a generation refuses the commits of its members.
+        for (const Rivals& rivals : perhaps_restarted_) {
+            const Term& first = terms_[rivals.first.term];
+            const Call& commit = first.last_commit;
+            if (history_.config.realtime && first.has_join &&
+                commit.completed < tables_.roster.offsets_lost() &&
+                commit.began() > rivals.second.op) {
+                report(rivals);
+            }
+        }
     }
 
 private:
+    using ByProcess = std::map<ProcessId, std::vector<std::uint32_t>>;  // ascending positions
+
+    [[nodiscard]] std::span<const KeyOffset> offsets_of(const Call& commit) const {
+        const History::Op& done = history_.ops()[commit.completed];
+        return history_.key_offsets(done.count != 0 ? done : history_.ops()[commit.began()]);
+    }
+
     /// An op that shows that the coordinator has stored a generation.
     struct Witness {
         std::size_t term;
         std::uint32_t op;
     };
 
+    /// Two assignments of one key under one number of a generation.
+    struct Rivals {
+        KeyId key;
+        Witness first;
+        Witness second;
+    };
+
     /// Whether the commit gives the group an offset that stays until a deletion or expiry.
     [[nodiscard]] bool stays(const Call& call) const {
-        const History::Op& done = history_.ops()[call.completed];
-        return std::ranges::any_of(
-            history_.key_offsets(done.count != 0 ? done : history_.ops()[call.began()]),
-            [&](const KeyOffset& entry) { return tables_.keys[entry.key].deleted == none; });
+        return std::ranges::any_of(offsets_of(call), [&](const KeyOffset& entry) {
+            return tables_.keys[entry.key].deleted == none;
+        });
     }
 
     std::size_t term_of(const Call& call, const History::Op& op) {
@@ -133,8 +170,7 @@ private:
         }
         // A coordinator forgets a group without offsets as soon as it is empty, and a session may
         // expire unseen. Only overlapping joins show that the first member was still there.
-        auto const left = leaves_.find(early.process);
-        return (left != leaves_.end() && has_between(left->second, since, now)) ||
+        return has_between(leaves_, early.process, since, now) ||
                has_between(tables_.roster.failovers(), since, now) ||
                (late.join.invoked != none &&
                 (late.join.invoked > early.joined() || late.joined() > early.assigned));
@@ -156,7 +192,9 @@ private:
         std::uint32_t const now = call.completed;
         Term& term = terms_[index];
         term.assigned = std::min(term.assigned, now);
+        last_assign_[op.process] = {index, now};
         for (KeyId const key : history_.listed(op)) {
+            assignments_[key].push_back({index, now});
             // A revocation repeats the keys that stay.
             if (!claims_.emplace(index, key).second) {
                 continue;
@@ -164,21 +202,79 @@ private:
             findings_.look(Code::two_owners);
             auto const at = owners_.try_emplace({term.generation, key}, Witness{index, now}).first;
             const Term& rival = terms_[at->second.term];
-            if (!may_be_one_member(rival, term, now) && !may_have_restarted(rival, term, now)) {
-                findings_.add(Code::two_owners,
-                              {findings_.key(key), findings_.group(group_.name),
-                               Findings::number("generation", term.generation),
-                               findings_.process(term.process), Findings::number("op", now),
-                               findings_.process(rival.process, "other"),
-                               Findings::number("other_op", at->second.op)});
+            if (!may_be_one_member(rival, term, now)) {
+                Rivals const rivals{key, at->second, {index, now}};
+                if (may_have_restarted(rival, term, now)) {
+                    perhaps_restarted_.push_back(rivals);
+                } else {
+                    report(rivals);
+                }
             }
             at->second = {index, now};
         }
         witness({index, now});
     }
 
+    void report(const Rivals& rivals) {
+        const Term& term = terms_[rivals.second.term];
+        findings_.add(Code::two_owners,
+                      {findings_.key(rivals.key), findings_.group(group_.name),
+                       Findings::number("generation", term.generation),
+                       findings_.process(term.process), Findings::number("op", rivals.second.op),
+                       findings_.process(terms_[rivals.first.term].process, "other"),
+                       Findings::number("other_op", rivals.first.op)});
+    }
+
+    static void note_commit(Term& term, const Call& call) {
+        if (term.last_commit.completed == none || call.began() > term.last_commit.began()) {
+            term.last_commit = call;
+        }
+    }
+
+    [[nodiscard]] static bool has_between(const ByProcess& positions, ProcessId process,
+                                          std::uint32_t after, std::uint32_t before) {
+        auto const its = positions.find(process);
+        return its != positions.end() && has_between(its->second, after, before);
+    }
+
+    /// A client may rejoin in the background, but not while it keeps a key that has gone to another
+    /// member. So only such a key shows that the commit is of a former generation.
+    void on_bare_commit(const Call& call, ProcessId process) {
+        auto const last = last_assign_.find(process);
+        if (last == last_assign_.end() || !history_.config.realtime ||
+            tables_.roster.offsets_lost() < call.completed) {
+            return;
+        }
+        Term& term = terms_[last->second.term];
+        if (!term.has_join || term.join.invoked == none || last->second.op > call.began() ||
+            has_between(joins_, process, term.join.invoked, call.completed) ||
+            has_between(leaves_, process, term.join.invoked, call.completed)) {
+            return;
+        }
+        findings_.look(Code::zombie_commit);
+        for (const KeyOffset& entry : offsets_of(call)) {
+            const std::vector<Witness>& all = assignments_[entry.key];
+            auto const next = std::ranges::lower_bound(all, call.began(), {}, &Witness::op);
+            if (next == all.begin()) {
+                continue;
+            }
+            const Witness& newest = *std::prev(next);
+            const Term& owner = terms_[newest.term];
+            // An empty group takes the commits of anyone.
+            if (has_between(leaves_, owner.process, newest.op, call.completed)) {
+                continue;
+            }
+            note_commit(term, call);
+            if (owner.generation > term.generation && newest.op > last->second.op &&
+                !may_be_one_member(term, owner, call.completed)) {
+                report_zombie(call, term, entry, newest);
+            }
+        }
+    }
+
     void on_commit(const Call& call, std::size_t index) {
         Term& term = terms_[index];
+        note_commit(term, call);
         if (history_.config.realtime && tables_.roster.offsets_lost() > call.completed) {
             findings_.look(Code::zombie_commit);
             check_commit(call, term);
@@ -205,17 +301,20 @@ private:
              may_have_restarted(successor, term, call.completed))) {
             return;
         }
-        const History::Op& done = history_.ops()[call.completed];
-        for (const KeyOffset& entry :
-             history_.key_offsets(done.count != 0 ? done : history_.ops()[call.began()])) {
-            findings_.add(
-                Code::zombie_commit,
-                {findings_.key(entry.key), findings_.group(group_.name),
-                 Findings::number("generation", term.generation), findings_.process(term.process),
-                 Findings::number("op", call.completed), Findings::number("offset", entry.offset),
-                 Findings::number("newer", successor.generation),
-                 Findings::number("newer_op", newest.op)});
+        for (const KeyOffset& entry : offsets_of(call)) {
+            report_zombie(call, term, entry, newest);
         }
+    }
+
+    void report_zombie(const Call& call, const Term& term, const KeyOffset& entry,
+                       const Witness& newer) {
+        findings_.add(
+            Code::zombie_commit,
+            {findings_.key(entry.key), findings_.group(group_.name),
+             Findings::number("generation", term.generation), findings_.process(term.process),
+             Findings::number("op", call.completed), Findings::number("offset", entry.offset),
+             Findings::number("newer", terms_[newer.term].generation),
+             Findings::number("newer_op", newer.op)});
     }
 
     void witness(const Witness& seen) {
@@ -237,7 +336,12 @@ private:
     Findings& findings_;
     std::vector<Call> deletions_;  // by invocation, with the running maximum of their ends
     std::vector<Call> commits_;    // acknowledged ones
-    std::map<ProcessId, std::vector<std::uint32_t>> leaves_;
+    bool commits_name_generations_ = false;
+    ByProcess leaves_;
+    ByProcess joins_;  // their invocations
+    std::map<ProcessId, Witness> last_assign_;
+    std::map<KeyId, std::vector<Witness>> assignments_;
+    std::vector<Rivals> perhaps_restarted_;
     std::map<ProcessId, TextId> members_;
     std::vector<Term> terms_;
     std::map<std::pair<ProcessId, std::int64_t>, std::size_t> latest_term_;

@@ -251,7 +251,7 @@ private:
         // Compaction may remove a record between two reads. After a rebalance, another consumer of
         // the group may have read the record.
         bool const stayed = !config.compacted || (flags & sighting::drained) != 0;
-        bool const moved = rebalance == Rebalance::possible && (flags & sighting::polled) != 0;
+        bool const moved = rebalance == Rebalance::possible && (flags & sighting::delivered) != 0;
         return tables_.known(slot) && stayed && !moved;
     }
 

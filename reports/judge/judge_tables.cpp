@@ -393,7 +393,9 @@ bool Tables::is_void_after_budget(const KeyTable& key, const Message& message,
                 if (is_void(key, poll, seen, record.offset)) {
                     continue;
                 }
-                see(lower_slot(key, record.offset), message, sighting::polled);
+                see(lower_slot(key, record.offset), message,
+                    op.type == OpType::fail ? sighting::polled
+                                            : sighting::polled | sighting::delivered);
                 if (op.type == OpType::ok) {
                     key.ok_polled_max = std::max(key.ok_polled_max, record.offset);
                 }

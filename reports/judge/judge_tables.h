@@ -31,7 +31,8 @@ namespace sighting {
 /// A poll returned it, and not from a log that was legally lost (J7).
 inline constexpr std::uint8_t polled = 1;
 inline constexpr std::uint8_t drained = 2;
-inline constexpr std::uint8_t acked = 4;  // an ack that is not void names the offset (J9)
+inline constexpr std::uint8_t acked = 4;      // an ack that is not void names the offset (J9)
+inline constexpr std::uint8_t delivered = 8;  // polled, and that poll did not fail
 inline constexpr std::uint8_t observed = polled | drained;  // read by a client (J8)
 inline constexpr std::uint8_t slot_control = 1;
 inline constexpr std::uint8_t slot_corrupt = 2;        // some reader listed it as corrupt

@@ -190,10 +190,12 @@ private:
         struct Uses {
             bool sent = false;
             bool received = false;
+            bool tried = false;
         };
         auto const count = [&](Uses uses) {
             trust_.bare.sent += uses.sent ? 1 : 0;
             trust_.bare.received += uses.received ? 1 : 0;
+            trust_.bare.unacknowledged += uses.tried && !uses.sent && uses.received ? 1 : 0;
             trust_.bare.missing += uses.sent && !uses.received ? 1 : 0;
         };
         std::vector<bool> received(acked_.size());
@@ -209,13 +211,14 @@ private:
         for (ValueId value = 0; value < acked_.size(); ++value) {
             MessageName name{};
             if (!may_share || !history_.names.message_name(value, name)) {
-                count({acked_[value], received[value]});
+                count({acked_[value], received[value], sent_[value]});
                 continue;
             }
             ValueId const id =
                 bare.value(any_run, several_clients_ ? name.client : 0, name.sequence);
             Uses& uses = id < shared.size() ? shared[id] : shared.emplace_back();
             uses.sent |= acked_[value];
+            uses.tried |= sent_[value];
             uses.received |= received[value];
         }
         std::for_each(shared.begin(), shared.end(), count);

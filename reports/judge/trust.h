@@ -24,10 +24,11 @@ struct ForeignRun {
 /// The counts that a naive test script would print, which compares the sets of sent and received
 /// ids and ignores which run they belong to.
 struct BareIds {
-    std::int64_t sent = 0;        // distinct ids acknowledged
-    std::int64_t received = 0;    // distinct ids read
-    std::int64_t missing = 0;     // sent minus received, as sets
-    std::int64_t duplicates = 0;  // records read minus distinct ids read
+    std::int64_t sent = 0;            // distinct ids acknowledged
+    std::int64_t received = 0;        // distinct ids read
+    std::int64_t missing = 0;         // sent minus received, as sets
+    std::int64_t duplicates = 0;      // records read minus distinct ids read
+    std::int64_t unacknowledged = 0;  // distinct ids read that were sent, and not acknowledged
 };
 
 /// Counts of what was read, and the reasons not to believe a loss figure. There are no reasons if

@@ -131,6 +131,47 @@ def test_consumers():
         history(f"seek {seek}", wanted, ABC + poll("abc") + assign(seek) + poll("abc"))
 
 
+def test_failed_poll_hides_no_skip():
+    failed = [poll("-b")[0] | {"type": "fail"}]
+    history("nobody got b", "POLL_SKIP", ABC + poll("a") + failed + poll("--c") + drain("abc"))
+
+
+def said_of(ops):
+    header = {"format": "brokersim-history/1", "config": {"acks": "all", "idempotent": True}}
+    return run("check", "-", input="\n".join(map(json.dumps, [header, *ops]))).stdout
+
+
+def test_sentences_are_true():
+    assert "no client read that offset" in said_of(ABC + assign(True) + poll("-bc"))
+    assert "foreign ids" not in said_of(send("a", 0) + send("b", outcome="info") + poll("ab"))
+
+
+def of_group(process, f, kind="ok", **fields):
+    return [{"process": process, "type": kind, "f": f, "group": "g", **fields}]
+
+
+def assigned(member, generation, keys=("t/0",)):
+    return [op for f, more in (("join", {}), ("assign", {"keys": keys}))
+            for op in of_group(member, f, generation=generation, member=member, **more)]
+
+
+def test_commits_without_a_generation():
+    a_joins, b_joins = (of_group(member, "join", "invoke") for member in "ab")
+    commit = [op for kind in ("invoke", "ok")
+              for op in of_group("a", "commit", kind, offsets={"t/0": 0})]
+    first = a_joins + assigned("a", 2)
+    for what, wanted, ops in (
+            ("the group may have begun again", "PASS", first + b_joins + assigned("b", 2)),
+            ("the first member is still there", "TWO_OWNERS",
+             first + b_joins + assigned("b", 2) + commit),
+            ("its key has moved", "ZOMBIE_COMMIT", first + b_joins + assigned("b", 3) + commit),
+            ("its key has stayed", "PASS", first + b_joins + assigned("b", 3, ()) + commit),
+            ("it has joined again", "PASS", first + b_joins + assigned("b", 3) + a_joins + commit),
+            ("the group is empty", "PASS",
+             first + b_joins + assigned("b", 3) + of_group("b", "leave") + commit)):
+        history(what, wanted, ABC + ops + drain("abc"))
+
+
 def test_final_read_is_cut_off():
     history("it may show a loss", "INCONCLUSIVE", ABC + poll("abc") + drain("a"), cut=-3)
     history("a later line does not", "PASS", ABC + drain("abc") + send("d")[:1], cut=-3)
@@ -196,12 +237,15 @@ def test_equal_payloads_answered_out_of_order():
 def test_lists_with_reused_offsets(tmp_path):
     reused = "partition,offset,value 0,0,ma 0,1,mb 0,1,mc"
     named = [f"--{name}-columns=partition,offset,value" for name in ("sent", "received")]
-    lists(tmp_path, "they may be of two topics", "asks", reused, reused)
+    twice = reused + " 0,0,md"
+    lists(tmp_path, "they may be of two topics", "asks", twice, twice)
     lists(tmp_path, "the columns are named", "INCONSISTENT_OFFSET", reused, reused, named[0])
     in_topic = "topic," + reused.replace(" ", " t,")
     lists(tmp_path, "the topic is named", "INCONSISTENT_OFFSET", in_topic, in_topic)
-    lists(tmp_path, "no offset agrees", "ACK_OFFSET_MISMATCH ACK_OFFSET_MISMATCH", "0,0,ma 0,1,mb",
-          "0,5,ma 0,6,mb", "--idempotent", *named)
+    for wanted, options in (("asks", ()),
+                            ("ACK_OFFSET_MISMATCH ACK_OFFSET_MISMATCH", ["--as-written"])):
+        lists(tmp_path, "no offset agrees", wanted, "0,0,ma 0,1,mb", "0,5,ma 0,6,mb",
+              "--idempotent", *named, *options)
     lists(tmp_path, "offsets of two partitions are answers", "PASS", "value,offset ma,0 mc,-1 mb,0",
           "partition,offset,value 0,0,ma 1,0,mb", "--complete")
 
@@ -323,15 +367,13 @@ def test_retry_beside_an_equal_unknown_message():
 def test_lists_of_real_clients(tmp_path):
     received = "value,partition,offset ma,0,100 mc,0,101"
     for row, wanted in (("-1,<nil>", "LOST_ACKED"), ("0,timeout", "PASS"),
-                        ("0,circuit-breaker-is-open", "INCONCLUSIVE")):
+                        ("0,circuit-breaker-is-open", "asks")):
         lists(tmp_path, row,
               wanted, f"value,partition,offset,err ma,0,100,<nil> mb,0,{row} mc,0,101,<nil>",
               received, "--complete")
     lists(tmp_path, "librdkafka's status", "asks", "value,status ma,2 mb,2 mc,0", "value ma mc",
           "--complete")
-    for sent, wanted in (("ma,0,2 mb,1,2 mc,-1,0", "LOST_ACKED"), ("ma,0,0 mb,1,2", "INCONCLUSIVE"),
-                         ("ma,-1,2 mb,1,2 mc,-1,0", "INCONCLUSIVE"), ("ma,-1,0 mb,1,2", "PASS"),
-                         ("ma,0,timeout mb,1,gotowe", "PASS")):
+    for sent, wanted in (("ma,0,2 mb,1,2 mc,-1,0", "asks"), ("ma,0,timeout mb,1,ok", "PASS")):
         lists(tmp_path, sent, wanted, f"value,offset,status {sent}", "value mb", "--complete")
 
 

@@ -122,7 +122,7 @@ void Reference::poll_record(int pos, const Json& op, const Json& mop, const std:
         bool const stays =
             std::any_of(records.begin(), records.end(), [&](const Json& r) { return r[0] == k; });
         bool const read = std::any_of(obs.begin(), obs.end(), [&](const Obs& other) {
-            return other.key == key && other.offset == k;
+            return other.key == key && other.offset == k && other.type != "fail";
         });
         bool const expired = retention() && (!drained(key) || *prev + 1 < start(key));
         return (compacted() && !stays) ||
