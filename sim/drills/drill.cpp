@@ -93,10 +93,12 @@ bool Operator::recover() {
 }
 
 DiskImage Operator::stop() {
-    if (coin()) {
-        cluster.signal_stop(plan.target);
-        cluster.run_until([this] { return !host().is_up(); }, patience());
-    }
+    return coin() ? stop_gracefully() : host().unload();
+}
+
+DiskImage Operator::stop_gracefully() {
+    cluster.signal_stop(plan.target);
+    cluster.run_until([this] { return !host().is_up(); }, patience());
     return host().unload();
 }
 

@@ -47,6 +47,7 @@ public:
     bool recover();
     /// Kills the target or stops it gracefully, and returns its files.
     DiskImage stop();
+    DiskImage stop_gracefully();
     /// Starts the other brokers on their own directories. Returns how many run.
     std::uint32_t start_peers();
 

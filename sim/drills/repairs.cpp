@@ -65,7 +65,9 @@ public:
         if (op.start(files, op.flags()) && op.recover()) {
             op.cluster.run_for(op.a_while() / 2);
             leads_alone_ = op.host().leads(partition);
-            sound_ = files_ = op.stop();
+            // No broker can miss entries that it never synced, and a kill may leave such entries.
+            bool const syncs = op.flags().tuning.wal.durability == broker::Durability::fsync;
+            sound_ = files_ = syncs ? op.stop() : op.stop_gracefully();
             before_ = look_at(op, sound_, partition).value_or(Found{});
             kept_ = before_.end;
         }
