@@ -91,20 +91,9 @@ void Producer::work() {
     if (producer_.idempotent && pid_ < 0) {
         ask_producer_id();
     }
-    // The partitions of a broker take turns, or a backlog in one would starve the others.
-    have_had_turn_.clear();
-    busy_.for_each([this](std::uint32_t partition) {
-        if (std::optional<std::uint32_t> const broker = cluster_.leader(partition)) {
-            if (partition < next_in_turn_[*broker]) {
-                have_had_turn_.emplace_back(partition, *broker);
-            } else {
-                work_on(partition, *broker);
-            }
-        }
-    });
-    for (const auto& [partition, broker] : have_had_turn_) {
-        work_on(partition, broker);
-    }
+    busy_.in_turn(
+        [this](std::uint32_t partition) { return cluster_.leader(partition); },
+        [this](std::uint32_t partition, std::uint32_t broker) { work_on(partition, broker); });
 }
 
 void Producer::ask_producer_id() {
@@ -224,7 +213,7 @@ inline void Producer::work_on(std::uint32_t partition, std::uint32_t broker) {
         } else {
             send_batches({&part, 1}, broker);
         }
-        next_in_turn_[broker] = partition + 1;
+        busy_.note_served(partition, broker);
     }
 }
 

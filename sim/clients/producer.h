@@ -39,15 +39,14 @@
 #include "reports/history/history.h"
 #include "scenarios/src/format/run_config.h"
 #include "sim/clients/client.h"
+#include "sim/clients/partition_turns.h"
 #include "sim/clients/producer_pauses.h"
 #include "sim/clients/recorder.h"
 #include "sim/clients/retry_budget.h"
 #include "sim/clients/retry_queue.h"
 #include "sim/clients/send_history.h"
-#include "sim/engine/index_set.h"
 
 #include <deque>
-#include <map>
 #include <optional>
 #include <span>
 #include <vector>
@@ -182,9 +181,7 @@ private:
     ProducerPauses pauses_;
     RetryBudget retry_budget_;
     std::vector<Partition> partitions_;
-    IndexSet busy_;  // Invariant: holds every partition that is not idle.
-    std::map<std::uint32_t, std::uint32_t> next_in_turn_;                 // by broker: a partition
-    std::vector<std::pair<std::uint32_t, std::uint32_t>> have_had_turn_;  // scratch of work()
+    PartitionTurns busy_;              // Invariant: holds every partition that is not idle.
     std::uint32_t next_sequence_ = 0;  // numbers the messages; not a Kafka sequence number
     std::uint64_t next_cookie_ = 0;
     std::uint64_t open_messages_ = 0;

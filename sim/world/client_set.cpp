@@ -119,7 +119,8 @@ void ClientSet::send(std::uint32_t connection, const RequestTag& tag, Bytes fram
 void ClientSet::close(std::uint32_t connection) {
     const Connection& given_up = setting_.network.connections().at(connection);
     const Host& host = cluster_[given_up.broker];
-    if (given_up.reaches(host.incarnation) && given_up.arrived > 0) {
+    // A stalled client may give up a request whose connection has long broken.
+    if (given_up.reaches(host.incarnation) && given_up.known_to_broker && given_up.arrived > 0) {
         // A reassignment is stored before it is answered.
         bool const may_lack_space =
             given_up.expected.front().kind == RequestKind::admin &&
