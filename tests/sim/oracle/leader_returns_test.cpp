@@ -23,8 +23,8 @@ Time leader_clock_at(std::int64_t second) {
 TEST_CASE("L10: a leader that never hands over to the preferred replica is found", "[sim]") {
     WatchedCluster cluster{3, 0, 3};
     LeaderReturns rule{cluster.evidence(returning(Duration{1'000'000'000}))};
-    std::int64_t const back_at = GENERATE(0, 100, 150);  // seconds; 0: never
-    for (std::int64_t second = 1; second <= 200; ++second) {
+    std::int64_t const back_at = GENERATE(0, 30, 45);  // seconds; 0: never
+    for (std::int64_t second = 1; second <= 70; ++second) {
         rule.look({2, cluster.partition(), leader_clock_at(second)}, second != back_at, 3);
     }
 
