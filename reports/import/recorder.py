@@ -8,6 +8,7 @@ sends, and drain() at the end. Use Member in place of KafkaConsumer to record a 
 """
 import contextlib
 import ctypes
+import io
 import json
 import multiprocessing
 import os
@@ -19,11 +20,10 @@ from collections.abc import Callable, Iterable, Iterator
 from typing import Any
 
 from kafka import KafkaConsumer, KafkaProducer, TopicPartition  # type: ignore
-from kafka.coordinator.protocol import ConsumerProtocol  # type: ignore
 from kafka.errors import (  # type: ignore
     CommitFailedError, KafkaError, NoBrokersAvailable, NodeNotReadyError, OffsetOutOfRangeError,
     UnrecognizedBrokerVersion)
-from kafka.protocol.offset import OffsetResetStrategy  # type: ignore
+from kafka.protocol.types import Array, Int16, Int32, Schema, String  # type: ignore
 
 OUTPUT = threading.RLock()  # acknowledgements come from another thread
 os.register_at_fork(before=OUTPUT.acquire, after_in_parent=OUTPUT.release,
@@ -35,6 +35,10 @@ IDLE_SECONDS = 120  # the command gives up on a group that handles nothing for t
 OFFSET_COMMIT, OFFSET_FETCH, JOIN_GROUP, SYNC_GROUP, DELETE_GROUPS = 8, 9, 11, 14, 42
 # The errors with which a coordinator refuses a commit or a deletion before it writes anything.
 REFUSALS = {3, 12, 14, 22, 24, 25, 27, 29, 30, 68, 69, 82}
+LATEST = -1  # the timestamp with which ListOffsets asks for the end
+# How each version of a consumer's assignment begins.
+ASSIGNMENT = Schema(("version", Int16),
+                    ("topics", Array(("topic", String("utf-8")), ("partitions", Array(Int32)))))
 
 
 def write(**line: object) -> None:
@@ -144,8 +148,10 @@ class Tap:
 
     def commit(self, request: Any) -> Callable[[Any], None]:
         asked = {f"{topic}/{part[0]}": part[1] for topic, parts in request.topics for part in parts}
-        fields = dict(group=request.consumer_group,
-                      generation=getattr(request, "consumer_group_generation_id", -1))
+        named = vars(request)  # version 7 renames the fields
+        fields = dict(group=named.get("group_id") or named["consumer_group"],
+                      generation=named.get("generation_id",
+                                           named.get("consumer_group_generation_id", -1)))
         self.record("invoke", "commit", offsets=asked, **fields)
 
         def complete(response: Any) -> None:
@@ -185,8 +191,9 @@ class Tap:
     def sync(self, request: Any) -> Callable[[Any], None]:
         def complete(response: Any) -> None:
             if response and response.error_code == 0 and response.member_assignment:
-                places = ConsumerProtocol.ASSIGNMENT.decode(response.member_assignment).partitions()
-                self.assign(places, generation=request.generation_id)
+                _, topics = ASSIGNMENT.decode(io.BytesIO(response.member_assignment))
+                self.assign([TopicPartition(topic, number) for topic, numbers in topics
+                             for number in numbers], generation=request.generation_id)
         return complete
 
     def delete(self, request: Any) -> Callable[[Any], None]:
@@ -227,9 +234,8 @@ class Member(KafkaConsumer):  # type: ignore
         def tapped_seek(place: TopicPartition, offset: int) -> None:
             state = self._subscription.assignment[place]
             if state.awaiting_reset:
-                to_latest = state.reset_strategy == OffsetResetStrategy.LATEST
                 self.record("reset", offsets={key_of(place): offset},
-                            to="latest" if to_latest else "earliest")
+                            to="latest" if state.reset_strategy == LATEST else "earliest")
             seek(place, offset)
         self._subscription.seek = tapped_seek
 
@@ -300,8 +306,8 @@ class Member(KafkaConsumer):  # type: ignore
         super().seek_to_end(*partitions)
         self.record_seek()
 
-    def close(self, autocommit: bool = True) -> None:
-        super().close(autocommit)
+    def close(self, *more: Any, **options: Any) -> None:
+        super().close(*more, **options)
         if getattr(self, "is_reading", False):  # one that only commits is an administrator
             self.record("leave")
             self.is_reading = False

@@ -136,6 +136,11 @@ def kafka_python():
     return None
 
 
+def newest_kafka_python():
+    python = ROOT / "build/clients/kafka-python/bin/python"
+    return Program("kafka-python", [str(python)]) if python.exists() else None
+
+
 def kafkajs():
     os.environ["NODE_PATH"] = str(ROOT / "build/clients/node_modules")
     found = succeeds(["node", "-e", "require('kafkajs')"])

@@ -13,6 +13,7 @@ import pytest
 
 from cluster import Cluster, wait_for
 from environment import BROKERD, BROKERSIM, ROOT
+from programs import newest_kafka_python
 from setting import client
 
 pytestmark = pytest.mark.targets("brokersim")
@@ -20,9 +21,12 @@ OFFSETS_TOPIC = ("--topic", "__consumer_offsets")
 
 
 class TestRecorder:
-    @pytest.fixture(autouse=True)
-    def set_up(self, cleanup):
-        self.python = client("kafka-python").words[0]
+    @pytest.fixture(autouse=True, params=["oldest", "newest"])
+    def set_up(self, cleanup, request):
+        found = client("kafka-python") if request.param == "oldest" else newest_kafka_python()
+        if not found:
+            pytest.skip("`./dev test --all` installs the newest kafka-python if it has micromamba")
+        self.python = found.words[0]
         self.cluster = cleanup.enter_context(Cluster(BROKERD))
         self.history = self.cluster.folder / "history.jsonl"
 
