@@ -31,7 +31,7 @@ constexpr std::array<FormatRow, 15> format_rows{{
     {"console", "[:SEP]", "kafka-console-consumer with print.offset and the like", read_console,
      R"(((Create|LogAppend)Time:-?\d+|NO_TIMESTAMP|Partition:\d+|Offset:\d+) *[\t;|, ].*)"},
     {"verifiable", "", "kafka-verifiable-producer, or -consumer --verbose", read_verifiable,
-     R"re(\{("timestamp": ?\d+, ?)?"name": ?"(startup_complete|producer_send_\w+|record_data)".*)re"},
+     R"re(\{("timestamp": ?\d+, ?)?"name": ?"(startup_\w+|producer_send_\w+|record_data)".*)re"},
     {"dump-log", "", "kafka-dump-log --print-data-log", read_dump_log,
      R"(baseOffset: \d+ lastOffset: \d+ .*|Dumping .*\d{20}\.log)"},
     {"json", "", "objects or arrays: one per line, indented, or in an array", read_records},

@@ -133,7 +133,7 @@ def test_consumers():
 
 def test_failed_poll_hides_no_skip():
     failed = [poll("-b")[0] | {"type": "fail"}]
-    history("nobody got b", "POLL_SKIP", ABC + poll("a") + failed + poll("--c") + drain("abc"))
+    history("no consumer got b", "POLL_SKIP", ABC + poll("a") + failed + poll("--c") + drain("abc"))
 
 
 def said_of(ops):

@@ -115,7 +115,7 @@ def test_questions_name_commands(tmp_path):
             (["m1 ok", "m2 timeout", "m3 ok"], ["m1", "m3"]),
             (["value,status", "m1,ok", "m2,queued", "m3,ok"], ["m1", "m3"]),
             (['{"id":"a1","status":"ok"}', '{"id":"b2","status":"failed"}'], ["a1"])):
-        said = gives(tmp_path, f"{sent[1]} can be read in two ways", 125, [f"  | {sent[0]}\n"], sent,
+        said = gives(tmp_path, f"{sent[1]} has two readings", 125, [f"  | {sent[0]}\n"], sent,
                      received, "--complete")
         commands = re.findall(r"^    (.* check --csv .*)", said.replace("WORD", "ok"), re.MULTILINE)
         assert {pasted(command).returncode for command in commands} == {0, 1}
@@ -131,7 +131,8 @@ def test_guess_neither_excuses_nor_accuses(tmp_path):
              [json.dumps({"id": each, "status": "ok" if each in without else "failed"})
               for each in ids], without),
             ("an offset in the payload", rows, rows[:6] + rows[7:]),
-            ("counts without padding", [f"{2 if each == ids[6] else 1} {each}" for each in ids], ids),
+            ("counts without padding", [f"{2 if each == ids[6] else 1} {each}" for each in ids],
+             ids),
             ("the first message looks like a heading", ["id", *ids], ids),
             ("sends and acks are separate lines",
              [json.dumps(line) for i, each in enumerate(ids) for line in (
@@ -144,13 +145,14 @@ def test_guess_neither_excuses_nor_accuses(tmp_path):
 
 def test_prose(tmp_path):
     records = [(topic, i, f"{topic}-{i}") for i in range(8) for topic in ("parcels", "returns")]
-    sent = ["starting", *(f"09:15:10 added message topic {topic} partition 1 offset {i} value {value}"
+    sent = ["starting", *(f"09:15:10 added topic {topic} partition 1 offset {i} value {value}"
                           for topic, i, value in records)]
     received = [f"{topic}/1/{i}\t{value}" for topic, i, value in records]
     patterns = (
         r"--sent-format=regex:topic (?P<topic>\S+) partition (?P<partition>\d+) "
         r"offset (?P<offset>\d+) value (?P<value>.*)",
-        r"--received-format=regex:(?P<topic>\w+)/(?P<partition>\d+)/(?P<offset>\d+)\t(?P<value>.*)")
+        r"--received-format=regex:(?P<topic>\w+)/(?P<partition>\d+)/(?P<offset>\d+)"
+        r"\t(?P<value>.*)")
     gives(tmp_path, "without a pattern", 125, ["regex:"], sent, received)
     gives(tmp_path, "with one", 0, ["1 lines do not match"], sent, received, *patterns)
     gives(tmp_path, "a copy", 1, ["DUPLICATE 1"], sent, [*received, "parcels/1/8\tparcels-7"],

@@ -238,8 +238,9 @@ class TestSavedLists:
         """Levels, latencies and times beside the messages."""
         sent = [f"m{i}" for i in range(6)]
         for heading, good, bad, code in (
-                ("message,latency", "1", "5", 125), ("message,acked_at", "12:00:01", "", 0),
-                ("message,acked", "2026-12-22 12:00:01", "", 0), ("message,level", "INFO", "", 125),
+                ("message,latency", "1", "5", 125), ("message,acked_at", "12:00:01", "", 125),
+                ("message,acked", "2026-12-22 12:00:01", "", 125),
+                ("message,level", "INFO", "", 125),
                 ("message,retried,answer", "false,ok", "true,timeout", 0)):
             rows = [heading, *(f"{x},{bad if x == 'm5' else good}" for x in sent)]
             print("case:", heading)

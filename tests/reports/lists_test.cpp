@@ -144,7 +144,7 @@ TEST_CASE("lists: a key that agrees does not hide a changed payload", "[check]")
                asks);
 }
 
-TEST_CASE("lists: times and references beside the messages accuse nobody", "[check]") {
+TEST_CASE("lists: times and references beside the messages accuse no broker", "[check]") {
     CHECK_THAT(judged("m1,10:00:01~m2,10:00:02~m3,10:00:03", "m1,10:00:01~m2,10:00:05~m3,10:00:06"),
                Catch::Contains("if the lines have columns"));
     CHECK(judged("value,ack,ref~m1,ok,req-1~m2,ok,req-2~m3,ok,req-3",
