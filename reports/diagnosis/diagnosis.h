@@ -34,6 +34,9 @@
 
 namespace brokersim::reports {
 
+/// Begins the `why` of a scenario that no reduction of the shrinker makes smaller.
+inline constexpr std::string_view fully_shrunk = "Fully shrunk:";
+
 inline constexpr int signature_version = 3;
 
 /// The facts of a failure. event, time_ns and node locate the first violation during the run; event

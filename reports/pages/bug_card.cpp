@@ -32,14 +32,20 @@ void write_harm(Document& document, const SummaryBug& bug) {
     const SeedResult& example = bug.example();
     std::string const rule = example.violated.empty() ? "" : example.violated.front();
     std::string const runs = count_of(bug.runs, "failing run");
-    add_fact(document, "Clients:",
-             {bug.harmful_runs == 0 ? "no message was lost or duplicated."
-              : bug.worst_loss > 0
-                  ? fmt::format("harmed in {} of {}; in the worst, {}.", bug.harmful_runs, runs,
-                                bug.worst_damage)
-                  : fmt::format("no message was lost or duplicated, but {} of {} broke another "
-                                "guarantee; in one, {}.",
-                                bug.harmful_runs, runs, bug.worst_damage)});
+    if (!bug.worst) {
+        add_fact(document, "Clients:", {"no message was lost or duplicated."});
+    } else {
+        const SeedResult& worst = *bug.worst;
+        bool const has_loss = worst.lost + worst.duplicated > 0;
+        add_fact(
+            document, "Clients:",
+            {has_loss ? fmt::format("harmed in {} of {}; in ", bug.harmful_runs, runs)
+                      : fmt::format("no message was lost or duplicated, but {} of {} broke "
+                                    "another guarantee; in ",
+                                    bug.harmful_runs, runs),
+             {Style::link, has_loss ? "the worst" : "one", bundle_path(worst) + "/report.html"},
+             fmt::format(", {}.", worst.damage)});
+    }
     if (std::string const sentence = sentence_of_rule(rule); !sentence.empty()) {
         // The sentence of a numbered rule is a promise; that of a code is its breach.
         bool const is_promise = rule.size() > 1 && std::isdigit(rule[1]) != 0;
@@ -95,8 +101,7 @@ std::string since_sentence(const Summary& summary, const SummaryBug& bug) {
 /// A more frequent bug that also shows in runs of this one; nullptr if there is none.
 const SummaryBug* related_bug(const Summary& summary, const SummaryBug& bug) {
     auto const found = std::ranges::find_if(summary.bugs, [&](const SummaryBug& other) {
-        return other.runs > bug.runs &&
-               std::ranges::count(bug.record.marks.consequences, other.name()) > 0;
+        return other.runs > bug.runs && std::ranges::count(bug.shown_beside, other.name()) > 0;
     });
     return found == summary.bugs.end() ? nullptr : &*found;
 }
@@ -123,8 +128,10 @@ void write_smallest(Document& document, const SummaryBug& bug) {
     }
     auto const finding = std::ranges::find_if(
         bug.findings, [](const SummaryFinding& one) { return !one.shrunk.empty(); });
-    add_fact(document, "Smallest scenario",
-             {"that fails this way, with only the faults and settings that it needs: ",
+    add_fact(document, bug.is_fully_shrunk() ? "Smallest scenario" : "Smaller scenario",
+             {bug.is_fully_shrunk()
+                  ? "that the shrinker found to fail this way: "
+                  : "that fails this way. Shrinking did not finish, so it may need less: ",
               {Style::link, "shrunk.json", finding->shrunk}});
     std::ptrdiff_t const lines = std::ranges::count(bug.smallest, '\n');
     if (lines > open_lines_max) {

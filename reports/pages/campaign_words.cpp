@@ -137,6 +137,13 @@ std::vector<std::string> caveats_of(const Summary& summary) {
             "runs ended before their producers got to {} of {} planned messages, which is no loss",
             summary.never_sent, summary.asked));
     }
+    if (summary.lost_legally > 0) {
+        lines.push_back(count_of(summary.lost_legally, "message") +
+                        " lost legally: acks below all, or damage beyond the budget, excuse that");
+    }
+    for (const std::string& scenario : summary.excused) {
+        lines.push_back("proves little: " + excused_text(scenario));
+    }
     add_unplayed(summary, lines);
     for (const std::string& weak : summary.weak_faults) {
         lines.push_back("proves little: " + weak);

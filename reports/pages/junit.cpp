@@ -2,7 +2,6 @@
 #include "broker_core/base/append_text.h"
 #include "files/escape.h"
 #include "reports/pages/campaign_words.h"
-#include "reports/results/bugs.h"
 #include "reports/results/summary.h"
 
 #include <fmt/core.h>
@@ -10,144 +9,144 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 
 namespace brokersim::reports {
 namespace {
 
-/// The failures of one bug.
-struct Case {
-    const SummaryBug* bug = nullptr;
-    const SeedResult* seed = nullptr;  // the representative seed, as in the other reports
-    bool known = false;
-    std::vector<const SeedResult*> more;
+/// A suite whose cases keep their names from one campaign to the next.
+class Suite {
+public:
+    enum class State : std::uint8_t { passed, failed, skipped };
+
+    explicit Suite(std::string name) : name_{std::move(name)} {}
+
+    /// A name that the suite has already gets a number. inside: elements.
+    void add(const std::string& name, State state, std::int64_t wall_ns, std::string_view inside) {
+        names_.insert(name);
+        std::size_t const uses = names_.count(name);
+        broker::append_text(
+            cases_, "  <testcase classname=\"{}\" name=\"{}{}\" time=\"{}\">{}</testcase>\n",
+            escape_xml(name_), escape_xml(name), uses > 1 ? fmt::format(" ({})", uses) : "",
+            seconds(wall_ns), inside);
+        failures_ += state == State::failed ? 1U : 0U;
+        skipped_ += state == State::skipped ? 1U : 0U;
+        wall_ns_ += wall_ns;
+    }
+
+    [[nodiscard]] std::string xml() const {
+        return names_.empty() ? ""
+                              : fmt::format(
+                                    " <testsuite name=\"{}\" tests=\"{}\" failures=\"{}\" "
+                                    "skipped=\"{}\" time=\"{}\">\n{} </testsuite>\n",
+                                    escape_xml(name_), names_.size(), failures_, skipped_,
+                                    seconds(wall_ns_), cases_);
+    }
+
+private:
+    static std::string seconds(std::int64_t ns) {
+        return fmt::format("{:.3f}", static_cast<double>(ns) / 1e9);
+    }
+
+    std::string name_;
+    std::string cases_;
+    std::multiset<std::string> names_;
+    std::size_t failures_ = 0;
+    std::size_t skipped_ = 0;
+    std::int64_t wall_ns_ = 0;
 };
 
-struct Suite {
-    std::uint64_t held = 0;
-    std::vector<const Case*> cases;
-    /// For each signature, the number of this suite's failed seeds that are reported under a test
-    /// case of another suite.
-    std::map<std::string, std::uint64_t> elsewhere;
-};
-
-/// The cases, in the order of the bugs.
-std::vector<Case> cases_of(const Summary& summary, const std::vector<SeedResult>& seeds) {
-    std::vector<Case> cases;
-    std::map<std::pair<std::string, std::string>, std::size_t> by_row;
-    for (const SummaryBug& bug : summary.bugs) {
-        for (const SummaryFinding& finding : bug.findings) {
-            by_row[{finding.row.signature, finding.row.symptom}] = cases.size();
-        }
-        cases.push_back(Case{&bug, &bug.example(), bug.is_tolerated(), {}});
-    }
-    for (const SeedResult& seed : seeds) {
-        auto const place = by_row.find({seed.signature, first_symptom(seed)});
-        if (!is_finding(seed) || place == by_row.end()) {
-            continue;
-        }
-        Case& one = cases[place->second];
-        if (seed.k != one.seed->k || seed.scenario_hash != one.seed->scenario_hash) {
-            one.more.push_back(&seed);
-        }
-    }
-    return cases;
+std::string property(std::string_view name, std::string_view value) {
+    return fmt::format(R"(<property name="{}" value="{}"/>)", name, escape_xml(value));
 }
 
-/// Lists the other seeds of a case: "3 more seeds fail alike: 0x1, 0x2, 0x3".
-std::string more_text(const Case& one) {
+/// Lists the other seeds of a bug: "3 more seeds fail alike: 0x1, 0x2, 0x3".
+std::string more_text(const SummaryBug& bug) {
     constexpr std::size_t listed_max = 20;
-    if (one.more.empty()) {
+    const SeedResult& example = bug.example();
+    std::vector<std::string> more;
+    for (const auto& [scenario, seed] : bug.seeds) {
+        if (scenario != example.scenario || seed != example.seed) {
+            more.push_back(fmt::format("{:#x}{}", seed,
+                                       scenario == example.scenario ? "" : " of " + scenario));
+        }
+    }
+    if (more.empty()) {
         return "";
     }
-    std::string text =
-        fmt::format("\n{} more seed{} fail{} alike:", one.more.size(),
-                    one.more.size() == 1 ? "" : "s", one.more.size() == 1 ? "s" : "");
-    for (std::size_t i = 0; i < std::min(one.more.size(), listed_max); ++i) {
-        const SeedResult& seed = *one.more[i];
-        text += fmt::format("{} {:#x}{}", i == 0 ? "" : ",", seed.seed,
-                            seed.scenario == one.seed->scenario ? "" : " of " + seed.scenario);
-    }
-    return text + (one.more.size() > listed_max ? ", .." : "");
+    return fmt::format("\n{} more {} alike: {}{}", more.size(),
+                       more.size() == 1 ? "seed fails" : "seeds fail",
+                       fmt::join(std::span{more}.first(std::min(more.size(), listed_max)), ", "),
+                       more.size() > listed_max ? ", .." : "");
 }
 
-std::string case_text(const Summary& summary, const std::string& suite, const Case& one) {
-    const SeedResult& seed = *one.seed;
-    std::string text = fmt::format(
-        "  <testcase classname=\"{}\" name=\"seed {:#x}\">\n"
-        "   <properties><property name=\"seed\" value=\"{:#x}\"/>"
-        "<property name=\"source\" value=\"{}\"/>"
-        "<property name=\"trace_hash\" value=\"{:016x}\"/>"
-        "<property name=\"signature\" value=\"{}\"/>"
-        "<property name=\"bug\" value=\"{}\"/></properties>\n",
-        escape_xml(suite), seed.seed, seed.seed, escape_xml(summary.manifest.source),
-        seed.trace_hash, escape_xml(seed.signature), escape_xml(one.bug->name()));
-    if (one.known) {
-        text += fmt::format("   <skipped message=\"known: {}\"/>\n", escape_xml(seed.signature));
+void add_bug(Suite& suite, const Summary& summary, const SummaryBug& bug) {
+    const SeedResult& seed = bug.example();
+    std::string inside = fmt::format(
+        "\n   <properties>{}{}{}{}{}{}</properties>\n   ", property("scenario", seed.scenario),
+        property("seed", fmt::format("{:#x}", seed.seed)),
+        property("source", summary.manifest.source),
+        property("trace_hash", fmt::format("{:016x}", seed.trace_hash)),
+        property("signature", seed.signature), property("bug", bug.name()));
+    if (bug.is_tolerated()) {
+        broker::append_text(inside, R"(<skipped message="known: {}"/>)",
+                            escape_xml(seed.signature));
     } else {
-        text +=
-            fmt::format("   <failure message=\"{}\">{}\n{}{}\nto tolerate it: {}</failure>\n",
-                        escape_xml(seed.signature),
-                        escape_xml(repro_command(summary.manifest, seed)), escape_xml(seed.summary),
-                        escape_xml(more_text(one)), escape_xml(known_entry(summary, *one.bug)));
+        broker::append_text(
+            inside, "<failure message=\"{}\">{}\n{}{}\nto tolerate it: {}</failure>",
+            escape_xml(seed.signature), escape_xml(repro_command(summary.manifest, seed)),
+            escape_xml(seed.summary), escape_xml(more_text(bug)),
+            escape_xml(known_entry(summary, bug)));
     }
-    return text + "  </testcase>\n";
+    suite.add(bug.name(), bug.is_tolerated() ? Suite::State::skipped : Suite::State::failed,
+              bug.wall_ns, inside + "\n  ");
+}
+
+/// The suite of each scenario has one case. Its failures stand in the suite of the bugs.
+std::string scenario_suites(const Summary& summary, const Merge& merge) {
+    std::map<std::string, ChunkResult> totals;
+    for (const auto& [number, chunk] : merge.chunks()) {
+        ChunkResult& total = totals[chunk.scenario];
+        total.expected += chunk.expected;
+        total.lost_legally += chunk.lost_legally;
+        total.wall_ns += chunk.wall_ns;
+    }
+    for (const SummaryBug& bug : summary.bugs) {
+        for (const auto& [scenario, rate] : bug.record.rates) {
+            totals[scenario].failed += rate.failed;
+        }
+    }
+    std::string xml;
+    for (const auto& [name, total] : totals) {
+        std::string inside = fmt::format(
+            "<properties>{}{}</properties>", property("seeds_held", std::to_string(total.expected)),
+            property("lost_legally", std::to_string(total.lost_legally)));
+        if (total.failed > 0) {
+            broker::append_text(inside, R"(<skipped message="{} failed: see the suite bugs"/>)",
+                                count_of(total.failed, "seed"));
+        }
+        Suite suite{name};
+        suite.add("seeds", total.failed > 0 ? Suite::State::skipped : Suite::State::passed,
+                  total.wall_ns, inside);
+        xml += suite.xml();
+    }
+    return xml;
 }
 
 }  // namespace
 
 std::string junit_xml(const Summary& summary, const Merge& merge) {
-    std::map<std::string, Suite> suites;
-    for (const auto& [number, chunk] : merge.chunks()) {
-        suites[chunk.scenario].held += chunk.expected;
+    Suite bugs{"bugs"};
+    for (const SummaryBug& bug : summary.bugs) {
+        add_bug(bugs, summary, bug);
     }
-    std::vector<SeedResult> const seeds = merge.seeds();
-    std::vector<Case> const cases = cases_of(summary, seeds);
-    for (const Case& one : cases) {
-        suites[one.seed->scenario].cases.push_back(&one);
-        for (const SeedResult* const seed : one.more) {
-            if (seed->scenario != one.seed->scenario) {
-                ++suites[seed->scenario].elsewhere[one.seed->signature];
-            }
-        }
+    Suite problems{"campaign"};
+    for (const Problem& problem : problems_of(summary)) {
+        problems.add(problem.name, Suite::State::failed, 0,
+                     fmt::format(R"(<failure message="{}"/>)", escape_xml(problem.text)));
     }
-    std::string xml =
-        "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites name=\"brokersim\">\n";
-    auto const head = [&](const std::string& name, std::size_t tests, std::size_t failures,
-                          std::size_t skipped) {
-        broker::append_text(
-            xml, " <testsuite name=\"{}\" tests=\"{}\" failures=\"{}\" skipped=\"{}\">\n",
-            escape_xml(name), tests, failures, skipped);
-    };
-    for (const auto& [name, suite] : suites) {
-        auto const skipped = static_cast<std::size_t>(std::count_if(
-            suite.cases.begin(), suite.cases.end(), [](const Case* one) { return one->known; }));
-        head(name, suite.cases.size() + suite.elsewhere.size() + 1, suite.cases.size() - skipped,
-             skipped + suite.elsewhere.size());
-        broker::append_text(xml, "  <testcase classname=\"{}\" name=\"{} seeds held\"/>\n",
-                            escape_xml(name), suite.held);
-        for (const Case* const one : suite.cases) {
-            xml += case_text(summary, name, *one);
-        }
-        for (const auto& [signature, failed] : suite.elsewhere) {
-            broker::append_text(xml,
-                                "  <testcase classname=\"{}\" name=\"{} seeds failed\"><skipped "
-                                "message=\"listed in another suite: {}\"/></testcase>\n",
-                                escape_xml(name), failed, escape_xml(signature));
-        }
-        xml += " </testsuite>\n";
-    }
-    std::vector<Problem> const problems = problems_of(summary);
-    if (!problems.empty()) {
-        head("campaign", problems.size(), problems.size(), 0);
-        for (const Problem& problem : problems) {
-            broker::append_text(xml,
-                                "  <testcase classname=\"campaign\" name=\"{}\"><failure "
-                                "message=\"{}\"/></testcase>\n",
-                                escape_xml(problem.name), escape_xml(problem.text));
-        }
-        xml += " </testsuite>\n";
-    }
-    return xml + "</testsuites>\n";
+    return "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites name=\"brokersim\">\n" +
+           scenario_suites(summary, merge) + bugs.xml() + problems.xml() + "</testsuites>\n";
 }
 
 }  // namespace brokersim::reports

@@ -50,7 +50,8 @@ std::string bug_commands(const Summary& summary, const SummaryBug& bug, std::str
     }
     std::string text;
     if (const std::string& shrunk = bug.findings.front().shrunk; !shrunk.empty()) {
-        text = fmt::format("the smallest scenario that fails this way:\n    {} run {}\n",
+        text = fmt::format("{} scenario that fails this way:\n    {} run {}\n",
+                           bug.is_fully_shrunk() ? "the smallest" : "a partly shrunk",
                            program_call(), shell_quoted(fmt::format("{}/{}", folder, shrunk)));
     }
     return text + fmt::format(

@@ -1,121 +1,122 @@
-// Merges clusters of failures, largest first, until no more merge.
+// Takes the first symptoms from the most frequent one down, and looks for a bug that explains each.
 #include "reports/results/bugs.h"
 
 #include "reports/results/groups.h"
 
 #include <algorithm>
+#include <deque>
 #include <set>
 #include <utility>
 
 namespace brokersim::reports {
 namespace {
 
-bool has_one(const std::vector<std::string>& names, const std::set<std::string>& wanted) {
-    return std::ranges::any_of(names,
-                               [&](const std::string& name) { return wanted.contains(name); });
+using Symptoms = std::set<std::string>;
+
+/// Whether it is a stuck cluster, or a code of the judge such as LOST_ACKED.
+bool is_ending(std::string_view symptom) {
+    return symptom == "stuck" ||
+           (symptom != "CHECK" &&
+            symptom.find_first_not_of("ABCDEFGHIJKLMNOPQRSTUVWXYZ_") == std::string_view::npos);
 }
 
-struct Bug {
-    std::string name;                                   // its most frequent first symptom
-    std::map<std::string, std::size_t> first_symptoms;  // failures per first symptom
-    std::vector<const SeedResult*> failures;
-    /// The first symptoms of at least a fifth of the failures. Rare symptoms are left out so that
-    /// they do not pull in further bugs. Cached, because every comparison of two bugs reads them.
-    std::set<std::string> usual_symptoms;
+Symptoms shown_by(const SeedResult& failure) {
+    std::vector<std::string> const later = later_symptoms(failure);
+    Symptoms shown{later.begin(), later.end()};
+    shown.insert(failure.resembles.begin(), failure.resembles.end());
+    shown.insert(first_symptom(failure));
+    return shown;
+}
 
-    void take(Bug other) {
-        failures.insert(failures.end(), other.failures.begin(), other.failures.end());
-        first_symptoms.merge(other.first_symptoms);
-        usual_symptoms.clear();
-        for (const auto& [symptom, count] : first_symptoms) {
-            if (5 * count >= failures.size()) {
-                usual_symptoms.insert(symptom);
+/// Forms bugs from first symptoms. A bug is the number of its most frequent one.
+class Clusters {
+public:
+    Clusters(const std::vector<const SeedResult*>& failures,
+             const std::map<std::string, std::uint64_t>& runs)
+        : runs_{runs} {
+        for (const SeedResult* const seed : failures) {
+            const Run& run =
+                all_.emplace_back(Run{seed->scenario, first_symptom(*seed), shown_by(*seed)});
+            beginning_[run.first].push_back(&run);
+            for (const std::string& symptom : run.shown) {
+                showing_[symptom].push_back(&run);
             }
         }
     }
-    /// Counts the failures that show one of these symptoms or, if `loosely`, show or resemble one.
-    [[nodiscard]] std::size_t showing(const std::set<std::string>& symptoms, bool loosely) const {
-        return static_cast<std::size_t>(
-            std::ranges::count_if(failures, [&](const SeedResult* seed) {
-                return has_one(seed->symptoms, symptoms) ||
-                       (loosely && has_one(seed->resembles, symptoms));
-            }));
-    }
-    [[nodiscard]] std::size_t resembling(const std::set<std::string>& symptoms) const {
-        return static_cast<std::size_t>(std::ranges::count_if(
-            failures, [&](const SeedResult* seed) { return has_one(seed->resembles, symptoms); }));
-    }
-};
 
-/// Whether the failures of `large`, taken alone, suggest that it also causes those of `small`.
-bool is_variant(const Bug& large, const Bug& small) {
-    std::size_t const many = large.failures.size();
-    std::size_t const few = small.failures.size();
-    std::set<std::string> of_small = small.usual_symptoms;
-    of_small.erase("stuck");
-    bool const is_general = 4 * large.resembling(of_small) >= 3 * many &&
-                            std::ranges::all_of(small.failures, [](const SeedResult* seed) {
-                                return seed->resembles.empty();
-                            });
-    return (2 * few <= many && is_general) ||
-           (15 * few <= many && large.showing(of_small, false) >= 2 * few);
-}
+    std::map<std::string, std::string> names() {
+        std::vector<std::string> firsts;
+        for (const auto& [first, its] : beginning_) {
+            firsts.push_back(first);
+        }
+        std::ranges::stable_sort(firsts, std::greater{},
+                                 [&](const std::string& one) { return beginning_[one].size(); });
+        std::map<std::string, std::string> names;
+        for (std::size_t number = 0; number < firsts.size(); ++number) {
+            const std::string& first = firsts[number];
+            std::size_t const bug = explaining(first).value_or(number);
+            bug_of_[first] = bug;
+            runs_of_[bug].insert(showing_[first].begin(), showing_[first].end());
+            names[first] = firsts[bug];
+        }
+        return names;
+    }
 
-/// A score for the evidence that two bugs are one, by the rules in bugs.h; 0: no evidence.
-double likeness(const Bug& large, const Bug& small) {
-    std::size_t const many = large.failures.size();
-    std::size_t const few = small.failures.size();
-    auto const share = [&](std::size_t runs) {
-        return static_cast<double>(runs) / static_cast<double>(few);
+private:
+    struct Run {
+        std::string scenario;
+        std::string first;
+        Symptoms shown;
     };
-    const std::set<std::string>& of_small = small.usual_symptoms;
-    bool const is_rare = 2 * few <= many;
-    std::size_t const to_large = small.showing(large.usual_symptoms, true);
-    std::size_t const to_small = large.showing(of_small, false);
-    if (to_large == 0 && large.showing(of_small, true) == 0) {
-        return 0;  // they share no symptom, like most pairs
-    }
-    std::set<std::string> of_large = large.usual_symptoms;
-    bool const is_mutual = 2 * small.showing(of_large, false) > few && 2 * to_small > many;
-    if (is_mutual || (is_rare && to_large > 0 && 2 * large.showing(of_small, true) >= few)) {
-        return 1 + share(to_large);
-    }
-    of_large.erase("stuck");  // "stuck" is no evidence, since any bug that stops a broker causes it
-    double const leading = share(small.showing(of_large, false));
-    if (leading >= 0.75 && 4 * to_small >= many) {
-        return 1;
-    }
-    double const resembling = share(small.showing(of_large, true));
-    if ((is_rare && leading >= 0.5) || (4 * few <= many && resembling >= 0.5) ||
-        (3 * few <= many && resembling >= 0.75)) {
-        return resembling;
-    }
-    return is_variant(large, small) ? 0.25 : 0;
-}
 
-/// One pass that merges each bug into the most similar larger one, if any.
-std::vector<Bug> join_once(std::vector<Bug> bugs) {
-    std::stable_sort(bugs.begin(), bugs.end(), [](const Bug& a, const Bug& b) {
-        return a.failures.size() > b.failures.size();
-    });
-    std::vector<Bug> joined;
-    for (Bug& bug : bugs) {
-        Bug* best = nullptr;
-        double most = 0;
-        for (Bug& larger : joined) {
-            if (double const evidence = likeness(larger, bug); evidence > most) {
-                best = &larger;
-                most = evidence;
+    /// The most frequent bug so far that the symptom joins.
+    std::optional<std::size_t> explaining(const std::string& first) {
+        std::map<std::size_t, bool> has_its_rule;  // by bug that a run shows beside it
+        for (const Run* const run : showing_[first]) {
+            for (const std::string& other : run->shown) {
+                if (auto const bug = bug_of_.find(other); bug != bug_of_.end()) {
+                    has_its_rule[bug->second] |= rule_of_symptom(other) == rule_of_symptom(first);
+                }
             }
         }
-        if (best != nullptr) {
-            best->take(std::move(bug));
-        } else {
-            joined.push_back(std::move(bug));
+        for (const auto& [bug, shares_rule] : has_its_rule) {
+            if (shares_rule || always_shows(first, runs_of_[bug])) {
+                return bug;
+            }
         }
+        return std::nullopt;
     }
-    return joined;
-}
+
+    /// Whether all runs that begin with `first` are among those of a bug, and two unrelated bugs
+    /// would rarely meet that often.
+    bool always_shows(const std::string& first, const std::set<const Run*>& of_bug) {
+        const std::vector<const Run*>& own = beginning_[first];
+        if (!std::ranges::all_of(own, [&](const Run* run) { return of_bug.contains(run); })) {
+            return false;
+        }
+        std::map<std::string, std::pair<std::uint64_t, std::uint64_t>> counts;  // own, and others
+        for (const Run* const run : of_bug) {
+            ++(run->first == first ? counts[run->scenario].first : counts[run->scenario].second);
+        }
+        double chance = 1;
+        for (const Run* const run : own) {
+            auto const [together, apart] = counts[run->scenario];
+            auto const all = runs_.find(run->scenario);
+            std::uint64_t const others =
+                std::max(all == runs_.end() ? 0 : all->second, together + apart) - together;
+            chance *= static_cast<double>(apart + 1) / static_cast<double>(others + 2);
+        }
+        constexpr double chance_max = 0.25;
+        return chance < chance_max;
+    }
+
+    const std::map<std::string, std::uint64_t>& runs_;
+    std::deque<Run> all_;
+    std::map<std::string, std::vector<const Run*>> beginning_;  // by first symptom
+    std::map<std::string, std::vector<const Run*>> showing_;    // by symptom
+    std::map<std::string, std::size_t> bug_of_;                 // by first symptom
+    std::map<std::size_t, std::set<const Run*>> runs_of_;       // by bug: those that show it
+};
 
 }  // namespace
 
@@ -124,66 +125,67 @@ std::string first_symptom(const SeedResult& failure) {
                                                                : failure.symptoms.front();
 }
 
-std::map<std::string, std::string> bugs_of(const std::vector<const SeedResult*>& failures) {
-    std::map<std::string, std::vector<const SeedResult*>> by_symptom;
-    for (const SeedResult* const seed : failures) {
-        by_symptom[first_symptom(*seed)].push_back(seed);
-    }
-    std::vector<Bug> bugs;
-    for (auto& [symptom, seeds] : by_symptom) {
-        bugs.push_back(Bug{symptom, {{symptom, seeds.size()}}, std::move(seeds), {symptom}});
-    }
-    for (std::size_t before = 0; before != bugs.size();) {
-        before = bugs.size();
-        bugs = join_once(std::move(bugs));
-    }
-    std::map<std::string, std::string> names;
-    for (const Bug& bug : bugs) {
-        for (const auto& [symptom, count] : bug.first_symptoms) {
-            names[symptom] = bug.name;
+std::vector<std::string> later_symptoms(const SeedResult& failure) {
+    std::vector<std::string> later;
+    for (std::size_t i = 1; i < failure.symptoms.size(); ++i) {
+        if (!is_ending(failure.symptoms[i])) {
+            later.push_back(failure.symptoms[i]);
         }
     }
-    return names;
+    return later;
+}
+
+std::string_view rule_of_symptom(std::string_view symptom) {
+    return symptom.starts_with("CHECK") || symptom.starts_with("L8")
+               ? symptom
+               : symptom.substr(0, symptom.find('.'));
+}
+
+std::map<std::string, std::string> bugs_of(const std::vector<const SeedResult*>& failures,
+                                           const std::map<std::string, std::uint64_t>& runs) {
+    return Clusters{failures, runs}.names();
 }
 
 void BugMarks::add(const BugMarks& more) {
-    std::set<std::string> first{symptoms.begin(), symptoms.end()};
+    Symptoms first{symptoms.begin(), symptoms.end()};
     first.insert(more.symptoms.begin(), more.symptoms.end());
-    std::set<std::string> later{consequences.begin(), consequences.end()};
+    Symptoms later{consequences.begin(), consequences.end()};
     later.insert(more.consequences.begin(), more.consequences.end());
     symptoms.assign(first.begin(), first.end());
     consequences.clear();
     std::ranges::set_difference(later, first, std::back_inserter(consequences));
 }
 
+bool BugMarks::begins_with(const std::string& symptom) const {
+    return symptom == name || std::ranges::count(symptoms, symptom) > 0;
+}
+
+std::optional<std::string> BugMarks::symptom_in(const SeedResult& failure) const {
+    std::string const first = first_symptom(failure);
+    if (begins_with(first)) {
+        return first;
+    }
+    if (std::ranges::count(consequences, first) > 0) {
+        for (const std::string& shown : shown_by(failure)) {
+            if (begins_with(shown)) {
+                return shown;
+            }
+        }
+    }
+    return std::nullopt;
+}
+
 BugMarks marks_of(std::string name, const std::vector<const SeedResult*>& failures) {
     BugMarks seen;
     for (const SeedResult* const failure : failures) {
         seen.symptoms.push_back(first_symptom(*failure));
-        seen.consequences.insert(seen.consequences.end(), failure->symptoms.begin(),
-                                 failure->symptoms.end());
+        for (const auto* const others : {&failure->symptoms, &failure->resembles}) {
+            seen.consequences.insert(seen.consequences.end(), others->begin(), others->end());
+        }
     }
     BugMarks marks{std::move(name), {}};
     marks.add(seen);
     return marks;
-}
-
-std::set<std::string> symptoms_shown(const BugMarks& bug,
-                                     const std::vector<const SeedResult*>& failures) {
-    std::multiset<std::string> own;
-    std::multiset<std::string> strays;
-    for (const SeedResult* const failure : failures) {
-        std::string symptom = first_symptom(*failure);
-        if (symptom == bug.name || std::ranges::count(bug.symptoms, symptom) > 0) {
-            own.insert(std::move(symptom));
-        } else if (std::ranges::count(bug.consequences, symptom) > 0) {
-            strays.insert(std::move(symptom));
-        }
-    }
-    if (10 * strays.size() <= own.size()) {
-        own.merge(strays);
-    }
-    return {own.begin(), own.end()};
 }
 
 }  // namespace brokersim::reports

@@ -1,32 +1,23 @@
-// Bugs: clusters the failures of one campaign by their probable cause.
+// Bugs: sorts the failures of one campaign by their cause. In doubt there are two bugs.
 //
 // Failures with the same first symptom are one bug. The first symptom is the first difference
 // between a broker and the model (sim/oracle/post_mortem/mechanism.h), or else the first violated
-// rule.
-// Which symptom of a bug comes first varies between runs, and the others often follow in the same
-// run. So two clusters are merged as well. With L the larger cluster and S the smaller, they merge
-// if
-//   1. most runs of each show the other's symptom, or 3/4 of S's runs and 1/4 of L's do; or
-//   2. S is at most half as large as L, and half of its runs show L's symptom; or
-//   3. S is at most half as large as L, some of its runs show or resemble L's symptom, and the runs
-//      of L that show or resemble S's symptom number at least half of S; or
-//   4. S is at most 1/15 as large as L, and the runs of L that show S's symptom number at least
-//      twice S; or
-//   5. half of S's runs show or resemble L's symptom and S is at most 1/4 as large as L, or 3/4 of
-//      them do and S is at most 1/3 as large; or
-//   6. S is at most half as large as L and resembles nothing, and 3/4 of L's runs resemble S's
-//      symptom: S is the general form of L's mechanism.
-// A run "resembles" the other differences at its first violation.
+// rule. Which symptom of a bug comes first varies between runs, so a rarer first symptom joins a
+// more frequent bug if
+//   1. every run that begins with it shows that bug, too, and chance does not explain this; or
+//   2. both name the same rule, and a run shows both.
+// One run that shows it without that bug refutes the first case, however often they overlap.
 //
-// A frequent bug can therefore hide a rare one with the same symptom until it is fixed. Lists of
-// findings still name every signature.
+// A run "shows" its symptoms, and the other differences at its first violation. A stuck cluster and
+// the judge's codes count only where they come first: any bug may end in them.
 #pragma once
 
 #include "reports/results/results.h"
 
 #include <map>
-#include <set>
+#include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace brokersim::reports {
@@ -36,24 +27,29 @@ namespace brokersim::reports {
 /// process) or has a planted bug, whose cause is known.
 std::string first_symptom(const SeedResult& failure);
 
+/// The symptoms after the first one, without those in which any bug may end.
+std::vector<std::string> later_symptoms(const SeedResult& failure);
+
+/// "R9" of "R9.vote". The checks of the broker and the budgets of L8 each count as a rule.
+std::string_view rule_of_symptom(std::string_view symptom);
+
 /// Maps each first symptom to the name of its bug, which is that bug's most frequent first symptom.
-/// The order of the failures does not matter.
-std::map<std::string, std::string> bugs_of(const std::vector<const SeedResult*>& failures);
+/// The order of the failures does not matter. runs: by scenario, those that passed included.
+std::map<std::string, std::string> bugs_of(const std::vector<const SeedResult*>& failures,
+                                           const std::map<std::string, std::uint64_t>& runs);
 
 /// Identifies a bug across campaigns. Both lists are sorted.
 struct BugMarks {
     std::string name;
     std::vector<std::string> symptoms;           // with which its failures begin
-    std::vector<std::string> consequences = {};  // the symptoms that only come later in them
+    std::vector<std::string> consequences = {};  // what only comes later, or beside them
 
     void add(const BugMarks& more);
+    [[nodiscard]] bool begins_with(const std::string& symptom) const;
+    /// The symptom of this bug to which the failure belongs: its first one, or one that it shows
+    /// after a consequence. A consequence alone may have any cause.
+    [[nodiscard]] std::optional<std::string> symptom_in(const SeedResult& failure) const;
 };
 BugMarks marks_of(std::string name, const std::vector<const SeedResult*>& failures);
-
-/// The first symptoms of those failures that belong to this bug: its own symptoms, and its
-/// consequences as long as they begin at most a tenth as many failures. Now and then a consequence
-/// shows before its cause; if it often does, it has another cause.
-std::set<std::string> symptoms_shown(const BugMarks& bug,
-                                     const std::vector<const SeedResult*>& failures);
 
 }  // namespace brokersim::reports

@@ -54,8 +54,8 @@ struct Manifest {
     bool dirty = false;
     std::string build;
     bool canaries = true;
-    std::int64_t budget_ns = 0;  // time limit of each shard; 0: none, or an older campaign
-    std::string note;  // why the campaign is not sharded although a job scheduler gave it an index
+    std::int64_t budget_ns = 0;   // time limit of each shard; 0: none, or an older campaign
+    std::string note;             // a caveat, such as the changed lines that it cannot measure
     std::uint64_t not_built = 0;  // scenarios left out, because their planted bugs are not built
     std::vector<CampaignScenario> scenarios;
     // The command-line options that affect the verdict, if given; --resume reuses them.

@@ -193,9 +193,9 @@ void keep_if_short(std::vector<SeedResult>& shortest, SeedResult seed) {
     }
 }
 
-std::vector<SignatureRow> Merge::signatures() const {
+std::vector<SignatureRow> signature_rows(std::vector<SeedResult> seeds) {
     std::map<std::pair<std::string, std::string>, SignatureRow> rows;
-    for (SeedResult& seed : seeds()) {
+    for (SeedResult& seed : seeds) {
         if (!is_finding(seed)) {
             continue;
         }

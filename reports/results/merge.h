@@ -44,6 +44,9 @@ struct SignatureRow {
 /// The row's signature, plus its symptom if another row shares the signature: "R7/x/none, R7.y".
 std::string title_of(const SignatureRow& row);
 
+/// The rows of the findings among these seeds, most seeds first.
+std::vector<SignatureRow> signature_rows(std::vector<SeedResult> seeds);
+
 /// Adds a seed to SignatureRow::shortest, keeping only the four shortest runs.
 void keep_if_short(std::vector<SeedResult>& shortest, SeedResult seed);
 
@@ -57,7 +60,7 @@ public:
     [[nodiscard]] const std::map<std::uint64_t, ChunkResult>& chunks() const { return chunks_; }
     /// The seeds that did not pass, from complete chunks.
     [[nodiscard]] std::vector<SeedResult> seeds() const;
-    [[nodiscard]] std::vector<SignatureRow> signatures() const;  // most seeds first
+    [[nodiscard]] std::vector<SignatureRow> signatures() const { return signature_rows(seeds()); }
     [[nodiscard]] const std::map<std::uint64_t, Recheck>& rechecks() const { return rechecks_; }
     [[nodiscard]] const std::vector<Trouble>& troubles() const { return troubles_; }
     /// The worst replay result of each pinned failure, by path.

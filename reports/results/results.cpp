@@ -88,6 +88,8 @@ SeedResult seed_of(const Json& json) {
     seed.acked = json.value("acked", std::int64_t{0});
     seed.asked = json.value("asked", std::uint64_t{0});
     seed.never_sent = json.value("never_sent", std::uint64_t{0});
+    seed.lost_legally = json.value("lost_legally", std::uint64_t{0});
+    seed.is_excused = json.value("excused", false);
     seed.lost = json.value("lost", std::int64_t{0});
     seed.duplicated = json.value("duplicated", std::int64_t{0});
     for (const auto& [kind, counts] : json.at("faults").items()) {
@@ -120,6 +122,8 @@ ChunkResult chunk_of(const Json& json) {
     chunk.acked = json.at("acked").get<std::int64_t>();
     chunk.asked = json.value("asked", std::uint64_t{0});
     chunk.never_sent = json.value("never_sent", std::uint64_t{0});
+    chunk.lost_legally = json.value("lost_legally", std::uint64_t{0});
+    chunk.excused = json.value("excused", std::uint64_t{0});
     for (const auto& [kind, sums] : json.at("faults").items()) {
         chunk.faults[kind] =
             FaultSums{tally_of(sums), sums.at(4).get<std::uint64_t>(),
@@ -205,6 +209,10 @@ std::string to_json(const SeedResult& result, bool wall) {
     json["acked"] = result.acked;
     json["asked"] = result.asked;
     json["never_sent"] = result.never_sent;
+    json["lost_legally"] = result.lost_legally;
+    if (result.is_excused) {
+        json["excused"] = true;
+    }
     json["lost"] = result.lost;
     json["duplicated"] = result.duplicated;
     json["faults"] = Json::object();
@@ -263,6 +271,8 @@ void ChunkResult::add(const SeedResult& seed) {
     acked += seed.acked;
     asked += seed.asked;
     never_sent += seed.never_sent;
+    lost_legally += seed.lost_legally;
+    excused += seed.is_excused ? 1U : 0U;
     for (const auto& [kind, counts] : seed.faults) {
         faults[kind].add(counts);
     }
@@ -307,6 +317,10 @@ std::string to_json(const ChunkResult& result, bool wall) {
     json["acked"] = result.acked;
     json["asked"] = result.asked;
     json["never_sent"] = result.never_sent;
+    json["lost_legally"] = result.lost_legally;
+    if (result.excused > 0) {
+        json["excused"] = result.excused;
+    }
     json["faults"] = Json::object();
     for (const auto& [kind, sums] : result.faults) {
         const FaultTally& all = sums.elements;

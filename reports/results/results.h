@@ -66,10 +66,12 @@ struct SeedResult {
     std::vector<std::string> resembles;
     /// The seed comes from the scenario's own list, so another scenario may run the same seed.
     bool listed = false;
-    std::string variation = {};  // by which a guided search has derived the run from the seed
-    std::string damage = {};     // of a failure: client_damage(); empty: clients saw none
-    std::string mechanism = {};  // of a failure: Diagnosis::mechanism
-    std::int64_t cpu_ns = 0;     // 0: not measured
+    std::string variation = {};      // by which a guided search has derived the run from the seed
+    std::string damage = {};         // of a failure: client_damage(); empty: clients saw none
+    std::string mechanism = {};      // of a failure: Diagnosis::mechanism
+    std::int64_t cpu_ns = 0;         // 0: not measured
+    std::uint64_t lost_legally = 0;  // messages whose loss the settings or the damage excuse
+    bool is_excused = false;         // RunResult::is_excused
 };
 /// Whether the run was cut off by its time limit; another run of the same seed might finish.
 [[nodiscard]] inline bool is_cut_off(const SeedResult& seed) {
@@ -124,6 +126,8 @@ struct ChunkResult {
     std::int64_t cpu_ns = 0;    // 0 in older campaigns
     /// For each of `probes`, the number of seeds that reached it; empty in older campaigns.
     std::vector<std::uint64_t> probe_seeds = {};
+    std::uint64_t lost_legally = 0;
+    std::uint64_t excused = 0;  // seeds with SeedResult::is_excused
 
     void add(const SeedResult& seed);
     /// Whether a guided search chose its runs, which are then no sample of the scenario.

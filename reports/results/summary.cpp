@@ -44,6 +44,7 @@ void add_chunks(const Merge& merge, Summary& summary) {
         summary.virtual_ns += chunk.virtual_ns;
         summary.wall_ns += chunk.wall_ns;
         summary.acked += chunk.acked;
+        summary.lost_legally += chunk.lost_legally;
         summary.passed += chunk.passed;
         summary.failed += chunk.failed;
         summary.scenarios[chunk.scenario].seeds += chunk.seeds;
@@ -60,6 +61,9 @@ void add_chunks(const Merge& merge, Summary& summary) {
             summary.searched.passed += chunk.passed;
             summary.searched.unproven += chunk.voided + chunk.inconclusive;
             continue;
+        }
+        if (chunk.excused > 0) {
+            summary.excused.insert(chunk.scenario);
         }
         sums.seeds += chunk.seeds;
         summary.asked += chunk.asked;
@@ -251,7 +255,11 @@ bool Summary::has_too_many_unproven() const {
 
 bool Summary::proves_too_little() const {
     return has_too_many_unproven() || !weak_faults.empty() || !never_reached.empty() ||
-           never_searched;
+           never_searched || !excused.empty();
+}
+
+std::string excused_text(const std::string& scenario) {
+    return scenario + " names a property in `holds` that its settings excuse";
 }
 
 std::string Problem::line() const {
@@ -294,6 +302,9 @@ std::vector<Problem> problems_of(const Summary& summary) {
         }
         for (const std::string& never : summary.never_reached) {
             gaps.push_back("never reached: " + never);
+        }
+        for (const std::string& scenario : summary.excused) {
+            gaps.push_back(excused_text(scenario));
         }
         if (summary.never_searched) {
             gaps.emplace_back(never_searched_text);

@@ -7,6 +7,7 @@
 #include "reports/results/triage.h"
 
 #include <cstdint>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -67,7 +68,10 @@ struct Summary {
     std::int64_t acked = 0;
     std::uint64_t asked = 0;       // messages that the scenarios ask for
     std::uint64_t never_sent = 0;  // requested messages that the runs had no time to send
-    std::int64_t cpu_ns = 0;       // of all runs, those of canaries included
+    std::uint64_t lost_legally = 0;
+    /// Scenarios that name a property whose breach their settings excused in some run.
+    std::set<std::string> excused;
+    std::int64_t cpu_ns = 0;  // of all runs, those of canaries included
     std::string today;
     std::vector<SummaryBug> bugs;  // of scenarios without a planted bug; see Triage::bugs
     std::optional<Comparison> comparison;
@@ -140,6 +144,8 @@ struct Problem {
     [[nodiscard]] std::string line() const;
 };
 std::vector<Problem> problems_of(const Summary& summary);
+/// Describes an element of Summary::excused.
+std::string excused_text(const std::string& scenario);
 
 /// holes: the missing chunks, which the caller derives from the seed plan.
 Summary summarise(const Merge& merge, const Manifest& manifest, const Background& background,

@@ -100,6 +100,7 @@ Json bugs_json(const Summary& summary, bool are_tolerated) {
         Json json = record_json(bug.record);
         json["seeds"] = bug.runs;
         json["harmful_seeds"] = bug.harmful_runs;
+        json["worst_bundle"] = bug.worst ? bundle_path(*bug.worst) : "";
         json["age"] = name_of(bug.age);
         json["known_entry"] =
             Json::parse(known_entry(bug.record.marks, bug.usual_scenario(), summary.today));
@@ -242,6 +243,7 @@ std::string summary_json(const Summary& summary) {
                    {"acked", summary.acked},
                    {"asked", summary.asked},
                    {"never_sent", summary.never_sent},
+                   {"lost_legally", summary.lost_legally},
                    {"findings", findings_json(summary)},
                    {"bugs", bugs_json(summary, false)},
                    {"known_bugs", bugs_json(summary, true)},

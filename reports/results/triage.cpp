@@ -1,6 +1,7 @@
 // Gives each row of failures its bug and state, and then each bug its history.
 #include "reports/results/triage.h"
 
+#include "reports/diagnosis/diagnosis.h"
 #include "reports/results/groups.h"
 
 #include <fmt/core.h>
@@ -43,17 +44,97 @@ std::string title_of(const SeedResult& failure) {
     return colon == std::string::npos || colon > text.find(' ') ? text : text.substr(colon + 2);
 }
 
+/// A loss is worse than a duplicate. Of equal runs, the shorter one is easier to read.
+auto harm(const SeedResult& failure) {
+    return std::tuple{failure.lost, failure.duplicated, UINT64_MAX - failure.events};
+}
+
+void put_first(SeedResult& failure, const std::string& symptom) {
+    std::erase(failure.symptoms, symptom);
+    failure.symptoms.insert(failure.symptoms.begin(), symptom);
+}
+
+/// Makes each failure of a known or earlier bug begin with a symptom of that bug. If several of
+/// them go on to break a rule that no such bug names, they begin with that rule instead: it may be
+/// a second bug, which the first one always precedes.
+std::vector<SeedResult> attributed(std::vector<SeedResult> seeds, const Background& background) {
+    std::vector<const BugMarks*> bugs;
+    for (const KnownFinding& entry : background.known) {
+        if (entry.signature.empty()) {
+            bugs.push_back(&entry.bug);
+        }
+    }
+    if (background.previous) {
+        for (const BugRecord& earlier : background.previous->bugs) {
+            bugs.push_back(&earlier.marks);
+        }
+    }
+    std::set<std::string_view> named;
+    for (const BugMarks* const bug : bugs) {
+        named.insert(rule_of_symptom(bug->name));
+        for (const auto* const list : {&bug->symptoms, &bug->consequences}) {
+            std::ranges::transform(*list, std::inserter(named, named.end()), &rule_of_symptom);
+        }
+    }
+    std::map<std::string, std::vector<SeedResult*>> unnamed;
+    for (SeedResult& seed : seeds) {
+        if (!is_finding(seed) || !seed.mutant.empty() || seed.symptoms.empty()) {
+            continue;
+        }
+        std::optional<std::string> own;
+        for (const BugMarks* const bug : bugs) {
+            if (!own || bug->begins_with(seed.symptoms.front())) {
+                own = bug->symptom_in(seed);
+            }
+        }
+        if (!own) {
+            continue;
+        }
+        put_first(seed, *own);
+        for (const std::string& later : later_symptoms(seed)) {
+            if (!named.contains(rule_of_symptom(later))) {
+                unnamed[later].push_back(&seed);
+            }
+        }
+    }
+    for (const auto& [symptom, failures] : unnamed) {
+        if (failures.size() == 1) {
+            continue;  // the damage of any bug now and then breaks a rule that it has not yet
+        }
+        for (SeedResult* const failure : failures) {
+            failure->mechanism = fmt::format("runs of another bug go on to show {}", symptom);
+            put_first(*failure, symptom);
+        }
+    }
+    return seeds;
+}
+
+/// Takes the symptoms of other bugs out of each bug's consequences, so that its entry does not
+/// tolerate them.
+void keep_apart(std::vector<SummaryBug>& bugs) {
+    for (SummaryBug& bug : bugs) {
+        std::erase_if(bug.record.marks.consequences, [&](const std::string& symptom) {
+            auto const other = std::ranges::find_if(
+                bugs, [&](const SummaryBug& one) { return one.record.marks.begins_with(symptom); });
+            if (other != bugs.end()) {
+                bug.shown_beside.push_back(other->name());
+            }
+            return other != bugs.end();
+        });
+    }
+}
+
 class Sorter {
 public:
     Sorter(const Merge& merge, const Background& background)
-        : background_{background}, seeds_{merge.seeds()} {
+        : background_{background}, seeds_{attributed(merge.seeds(), background)} {
         std::map<std::pair<std::string, std::string>, Failures> by_row;
         for (const SeedResult& seed : seeds_) {
             if (is_finding(seed)) {
                 by_row[{seed.signature, first_symptom(seed)}].push_back(&seed);
             }
         }
-        for (SignatureRow& row : merge.signatures()) {
+        for (SignatureRow& row : signature_rows(seeds_)) {
             if (!row.planted) {
                 Failures failures = std::move(by_row[{row.signature, row.symptom}]);
                 std::string group = group_of(row.signature);
@@ -67,7 +148,7 @@ public:
         Triage result;
         result.not_seen = match_known();
         result.absent = match_previous(runs);
-        name_bugs();
+        name_bugs(runs);
         std::map<std::pair<std::string, State>, std::vector<Row*>> by_bug;
         for (Row& row : rows_) {
             by_bug[{row.finding.bug, row.finding.state}].push_back(&row);
@@ -75,6 +156,7 @@ public:
         for (const auto& [key, rows] : by_bug) {
             result.bugs.push_back(bug_of(rows, runs, stamp));
         }
+        keep_apart(result.bugs);
         std::ranges::stable_sort(result.bugs, {}, [](const SummaryBug& bug) {
             return std::tuple{bug.is_tolerated(), bug.age, UINT64_MAX - bug.runs};
         });
@@ -93,9 +175,7 @@ private:
     }
 
     std::vector<Row*> rows_showing(const BugMarks& bug) {
-        std::set<std::string> const symptoms =
-            symptoms_shown(bug, failures_of(rows_if([](const Row&) { return true; })));
-        return rows_if([&](const Row& row) { return symptoms.contains(row.finding.row.symptom); });
+        return rows_if([&](const Row& row) { return bug.begins_with(row.finding.row.symptom); });
     }
 
     /// Gives each row the fitting entry that expires last. Returns the unused
@@ -126,9 +206,7 @@ private:
         }
         for (const BugRecord& earlier : background_.previous->bugs) {
             for (Row* const row : rows_showing(earlier.marks)) {
-                bool const is_its_own =
-                    std::ranges::count(earlier.marks.symptoms, row->finding.row.symptom) > 0;
-                row->earlier = row->earlier == nullptr || is_its_own ? &earlier : row->earlier;
+                row->earlier = &earlier;
             }
         }
         for (const BugRecord& earlier : background_.previous->bugs) {
@@ -141,7 +219,7 @@ private:
         return absent;
     }
 
-    void name_bugs() {
+    void name_bugs(const std::map<std::string, std::uint64_t>& runs) {
         for (Row& row : rows_) {
             SummaryFinding& finding = row.finding;
             if (const KnownFinding* const entry = row.entry) {
@@ -163,7 +241,7 @@ private:
         }
         std::vector<Row*> const rest =
             rows_if([](const Row& row) { return row.finding.bug.empty(); });
-        std::map<std::string, std::string> const clusters = bugs_of(failures_of(rest));
+        std::map<std::string, std::string> const clusters = bugs_of(failures_of(rest), runs);
         for (Row* const row : rest) {
             row->finding.bug = clusters.at(row->finding.row.symptom);
         }
@@ -186,10 +264,10 @@ private:
             ++record.rates[failure->scenario].failed;
             record.rates[failure->scenario].runs = runs_of(runs, failure->scenario);
             bug.harmful_runs += failure->damage.empty() ? 0U : 1U;
-            std::int64_t const loss = failure->lost + failure->duplicated;
-            if (!failure->damage.empty() && (bug.worst_damage.empty() || loss > bug.worst_loss)) {
-                bug.worst_loss = loss;
-                bug.worst_damage = failure->damage;
+            bug.wall_ns += failure->wall_ns;
+            bug.seeds.emplace_back(failure->scenario, failure->seed);
+            if (!failure->damage.empty() && (!bug.worst || harm(*failure) > harm(*bug.worst))) {
+                bug.worst = *failure;
             }
         }
         add_history(rows.front()->earlier, bug);
@@ -220,9 +298,7 @@ private:
 }  // namespace
 
 bool Background::tolerates(const SeedResult& failure) const {
-    auto const shows = [&](const BugMarks& bug) {
-        return !symptoms_shown(bug, {&failure}).empty();
-    };
+    auto const shows = [&](const BugMarks& bug) { return bug.symptom_in(failure).has_value(); };
     auto const fits = [&](const KnownFinding& entry) {
         return !entry.has_expired(today) &&
                (entry.signature.empty() ? shows(entry.bug) : entry.signature == failure.signature);
@@ -253,6 +329,10 @@ std::string_view name_of(SummaryBug::Age age) {
             return "ongoing";
     }
     return "";
+}
+
+bool SummaryBug::is_fully_shrunk() const {
+    return smallest.find(fully_shrunk) != std::string::npos;
 }
 
 std::string SummaryBug::usual_scenario() const {

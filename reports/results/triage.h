@@ -48,10 +48,12 @@ struct SummaryBug {
     BugRecord record;  // for a fresh bug, BugRate::other_runs are those of the previous campaign
     Age age = Age::unknown;
     std::uint64_t runs = 0;
-    std::uint64_t harmful_runs = 0;  // in which clients saw damage
-    std::int64_t worst_loss = 0;     // the most messages that one of these lost or duplicated
-    std::string worst_damage;        // the SeedResult::damage of that run
-    std::string smallest;            // the text of a shrunk scenario; set by the caller
+    std::uint64_t harmful_runs = 0;   // in which clients saw damage
+    std::optional<SeedResult> worst;  // the one of these with the most harm
+    std::int64_t wall_ns = 0;         // of its runs
+    std::vector<std::pair<std::string, std::uint64_t>> seeds;  // of its runs, with their scenarios
+    std::vector<std::string> shown_beside;  // other bugs that some of its runs show, too
+    std::string smallest;                   // the text of a shrunk scenario; set by the caller
 
     [[nodiscard]] const std::string& name() const { return record.marks.name; }
     [[nodiscard]] const SeedResult& example() const {
@@ -59,6 +61,8 @@ struct SummaryBug {
     }
     [[nodiscard]] SummaryFinding::State state() const { return findings.front().state; }
     [[nodiscard]] bool is_tolerated() const { return state() == SummaryFinding::State::known; }
+    /// Whether the shrinker ran out of reductions for `smallest`, and not out of time.
+    [[nodiscard]] bool is_fully_shrunk() const;
     /// The scenario that it failed most often.
     [[nodiscard]] std::string usual_scenario() const;
 };

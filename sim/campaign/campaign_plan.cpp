@@ -202,6 +202,11 @@ ExitCode make_manifest(const CampaignCommand& command, reports::Manifest& manife
     // Planted bugs run first: if one is not found, the results of the other scenarios prove
     // nothing.
     std::stable_partition(manifest.scenarios.begin(), manifest.scenarios.end(), plants);
+    manifest.campaign_seed =
+        command.seed.value_or(broker::mix64(static_cast<std::uint64_t>(std::time(nullptr)) ^
+                                            (static_cast<std::uint64_t>(getpid()) << 32U)));
+    manifest.seeds = command.seeds.value_or(0);
+    deal_opening_seeds(manifest);
     // Every machine numbers the chunks alike, whichever bugs it has built.
     std::uint64_t next_chunk = 0;
     for (reports::CampaignScenario& one : manifest.scenarios) {
@@ -227,10 +232,6 @@ ExitCode make_manifest(const CampaignCommand& command, reports::Manifest& manife
         one.chunks_reserved = chunks_to_reserve(one);
     }
     const SourceId& id = source_id();
-    manifest.campaign_seed =
-        command.seed.value_or(broker::mix64(static_cast<std::uint64_t>(std::time(nullptr)) ^
-                                            (static_cast<std::uint64_t>(getpid()) << 32U)));
-    manifest.seeds = command.seeds.value_or(0);
     manifest.source = id.source;
     manifest.commit = id.commit;
     manifest.dirty = id.dirty;

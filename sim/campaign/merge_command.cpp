@@ -123,6 +123,10 @@ private:
 bool fits(const std::string& folder, const reports::Manifest& manifest,
           const std::vector<reports::Manifest>& earlier) {
     for (const reports::Manifest& other : earlier) {
+        if (other.campaign_seed == manifest.campaign_seed && other.seeds != manifest.seeds) {
+            say(fmt::format("brokersim: {} holds a campaign with another --seeds\n", folder));
+            return false;
+        }
         if (!is_same_campaign(other, manifest)) {
             bool const differs_in_bugs =
                 is_same_campaign(without_planted_bugs(other), without_planted_bugs(manifest));
@@ -132,10 +136,6 @@ bool fits(const std::string& folder, const reports::Manifest& manifest,
                     ? "selects other planted bugs, and so has other seeds: give all parts "
                       "the same scenarios, and --no-canaries to all or none"
                     : "belongs to another campaign or to other sources"));
-            return false;
-        }
-        if (other.seeds != manifest.seeds) {
-            say(fmt::format("brokersim: {} holds a campaign with another --seeds\n", folder));
             return false;
         }
     }

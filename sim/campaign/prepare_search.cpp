@@ -80,8 +80,15 @@ ExitCode prepare_search(const CampaignCommand& command, PreparedCampaign& campai
         manifest.is_guided = false;
         return is_asked ? ExitCode::unsupported : ExitCode::ok;
     }
-    if (!manifest.since.empty() && code_of_changes(*changed, inputs->map).empty()) {
-        say(fmt::format("brokersim: no line with coverage has changed since {}\n", manifest.since));
+    CodeOfChanges const changes = code_of_changes(*changed, inputs->map, shared_files());
+    if (!manifest.since.empty() && changed->empty()) {
+        say(fmt::format("brokersim: no line of broker_core/ has changed since {}\n",
+                        manifest.since));
+    }
+    if (!changes.unmeasured.empty() && !command.since.empty()) {
+        manifest.note +=
+            fmt::format("{}coverage cannot tell whether runs reach these changes: {}",
+                        manifest.note.empty() ? "" : "; ", text_of(changes.unmeasured));
     }
     inputs->changed = *changed;
     inputs->corpus = std::move(corpus);

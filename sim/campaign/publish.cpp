@@ -413,6 +413,13 @@ ExitCode publish(const std::string& folder, const reports::Merge& merge,
         for (const reports::SummaryFinding* const finding : findings_by_rank(summary)) {
             rows.push_back(&finding->row);
         }
+        reports::SignatureRow worst;  // follows the examples of the bugs
+        for (const reports::SummaryBug& bug : summary.bugs) {
+            if (bug.worst) {
+                worst.shortest.push_back(*bug.worst);
+            }
+        }
+        rows.insert(rows.begin() + std::ssize(summary.bugs), &worst);
         for (const reports::SignatureRow& row : summary.planted) {
             rows.push_back(&row);
         }

@@ -1,13 +1,16 @@
 // Indexes the lines by their blocks.
 #include "sim/campaign/reach_tracker.h"
 
+#include "files/installation.h"
+
 #include <ranges>
 #include <utility>
 
 namespace brokersim {
 
 ReachTracker::ReachTracker(const CodeMap& map, const ChangedLines& changed) {
-    std::set<const CodeLine*> const changed_code = code_of_changes(changed, map);
+    std::set<const CodeLine*> const changed_code =
+        code_of_changes(changed, map, shared_files()).code;
     const CodeLine* next_change = nullptr;
     for (const CodeLine& line : map | std::views::reverse) {
         bool const is_changed = changed_code.contains(&line);

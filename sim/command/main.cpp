@@ -86,12 +86,12 @@ int run_main(int argc, char** argv) {
                         "files, folders or names (default: the library)");
     run_app->add_option(
         "--seed", run_seed,
-        "the seed; with --seeds N, they are derived from this number and the next N-1");
+        "the seed; with --seeds N, all N derive from it, and other values share none");
     CLI::Option* const seeds_option =
         run_app
             ->add_option(
                 "--seeds", run_seeds,
-                "number of seeds (default: the scenario's); pinned seeds count, and always run; a "
+                "number of seeds (default: the scenario's); pinned seeds count, and come first; a "
                 "scenario whose planted bug they miss goes on to its own number")
             ->check(CLI::Range(std::int64_t{0}, std::int64_t{1'000'000'000}));
     run_app->add_option("--plant", run.plant,

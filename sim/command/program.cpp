@@ -23,6 +23,7 @@ int run_program(const std::function<int()>& work) {
         begin_output();
         read_gzip();
         spill_runs_with(&TemporaryFile::make);
+        trust_plants();
         return static_cast<ExitCode>(work());
     }));
 }

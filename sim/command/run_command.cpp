@@ -69,6 +69,12 @@ std::string summary_line(const Scenario& scenario, const ScenarioOutcome& outcom
     if (outcome.has_only_idle_faults) {
         text += "  no fault took effect";
     }
+    if (outcome.lost_legally > 0) {
+        text += fmt::format("  {} lost legally", outcome.lost_legally);
+    }
+    if (outcome.excused > 0) {
+        text += fmt::format("  its settings excuse what `holds` names in {}", outcome.excused);
+    }
     if (outcome.never_sent > 0) {
         text +=
             fmt::format("  no time to send {} of {} messages", outcome.never_sent, outcome.asked);

@@ -1,7 +1,10 @@
 // Counts the lines of each hunk.
 #include "sim/coverage/changed_lines.h"
 
+#include "files/text_input.h"
 #include "sim/process/run_program.h"
+
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <charconv>
@@ -11,13 +14,53 @@
 namespace brokersim {
 namespace {
 
-/// Whether a line of a diff, behind its sign, is more than a comment or punctuation.
+/// Whether a line of a diff, behind its sign, is more than a comment. A brace that moves is a
+/// change.
 bool has_code(std::string_view line) {
-    line = line.substr(1, line.find("//") - 1);
-    return std::ranges::any_of(line, [](char each) {
-        return (each >= 'a' && each <= 'z') || (each >= 'A' && each <= 'Z') ||
-               (each >= '0' && each <= '9');
-    });
+    return line.substr(1, line.find("//") - 1).find_first_not_of(" \t\r") != std::string_view::npos;
+}
+
+tl::expected<std::string, std::string> git_output(const std::string& root,
+                                                  std::vector<std::string> words) {
+    words.insert(words.begin(), {"git", "-C", root});
+    words.insert(words.end(), {"--", "broker_core"});
+    Captured const git = run_captured(words);
+    if (git.code != 0) {
+        return tl::unexpected(git.output.empty() ? "git is not installed"
+                                                 : git.output.substr(0, git.output.find('\n')));
+    }
+    return git.output;
+}
+
+std::vector<std::string> lines_of_file(const std::string& root, const std::string& file) {
+    auto const read = read_text(root + "/" + file);
+    std::istringstream text{read ? read->text : ""};
+    std::vector<std::string> lines;
+    for (std::string line; std::getline(text, line);) {
+        lines.push_back(line);
+    }
+    return lines;
+}
+
+/// The line of the map that stands for this one; nullptr: none. source: the lines of the file.
+const CodeLine* code_of(const std::string& file, std::uint32_t line, const CodeMap& map,
+                        const std::vector<std::string>& source) {
+    auto const next = std::ranges::upper_bound(
+        map, std::tie(file, line), {},
+        [](const CodeLine& each) { return std::tie(each.place.file, each.place.line); });
+    if (next == map.begin() || std::prev(next)->place.file != file) {
+        return nullptr;
+    }
+    const CodeLine& last = *std::prev(next);
+    // Behind the last code of a function, an empty line or one without indentation ends it.
+    bool const is_in_its_end =
+        last.place.line > 0 && line <= source.size() &&
+        std::all_of(source.begin() + last.place.line - 1, source.begin() + line - 1,
+                    [](const std::string& text) { return text.starts_with(' '); });
+    return last.place.line == line || is_in_its_end ||
+                   (next != map.end() && next->place.function == last.place.function)
+               ? &last
+               : nullptr;
 }
 
 }  // namespace
@@ -62,34 +105,58 @@ ChangedLines changed_in(std::string_view diff, DiffSide side) {
 
 tl::expected<ChangedLines, std::string> changed_since(const std::string& commit,
                                                       const std::string& root) {
-    Captured const diff =
-        run_captured({"git", "-C", root, "diff", "--no-color", "--no-ext-diff", "--unified=1",
-                      "--end-of-options", commit, "--", "broker_core"});
-    if (diff.code != 0) {
-        return tl::unexpected(diff.output.empty() ? "git is not installed"
-                                                  : diff.output.substr(0, diff.output.find('\n')));
+    auto const diff = git_output(
+        root, {"diff", "--no-color", "--no-ext-diff", "--unified=1", "--end-of-options", commit});
+    auto const untracked = git_output(root, {"ls-files", "--others", "--exclude-standard"});
+    if (!diff || !untracked) {
+        return tl::unexpected(diff ? untracked.error() : diff.error());
     }
-    return changed_in(diff.output, DiffSide::after);
+    ChangedLines changed = changed_in(*diff, DiffSide::after);
+    std::istringstream files{*untracked};
+    for (std::string file; std::getline(files, file);) {
+        for (std::uint32_t number = 1; const std::string& line : lines_of_file(root, file)) {
+            if (has_code("+" + line)) {
+                changed[file].insert(number);
+            }
+            ++number;
+        }
+    }
+    return changed;
 }
 
-std::set<const CodeLine*> code_of_changes(const ChangedLines& changed, const CodeMap& map) {
-    std::set<const CodeLine*> code;
+CodeOfChanges code_of_changes(const ChangedLines& changed, const CodeMap& map,
+                              const std::string& root) {
+    CodeOfChanges found;
     for (const auto& [file, lines] : changed) {
+        std::vector<std::string> const source = lines_of_file(root, file);
         for (std::uint32_t const line : lines) {
-            auto const next = std::ranges::upper_bound(
-                map, std::tie(file, line), {},
-                [](const CodeLine& each) { return std::tie(each.place.file, each.place.line); });
-            if (next == map.begin() || std::prev(next)->place.file != file) {
-                continue;
-            }
-            const CodeLine& last = *std::prev(next);
-            if (last.place.line == line ||
-                (next != map.end() && next->place.function == last.place.function)) {
-                code.insert(&last);
+            if (const CodeLine* const code = code_of(file, line, map, source)) {
+                found.code.insert(code);
+            } else {
+                found.unmeasured[file].insert(line);
             }
         }
     }
-    return code;
+    return found;
+}
+
+std::string text_of(const ChangedLines& changed) {
+    std::vector<std::string> files;
+    for (const auto& [file, lines] : changed) {
+        std::vector<std::string> ranges;
+        for (std::uint32_t const first : lines) {
+            if (!lines.contains(first - 1)) {
+                std::uint32_t last = first;
+                while (lines.contains(last + 1)) {
+                    ++last;
+                }
+                ranges.push_back(last == first ? std::to_string(first)
+                                               : fmt::format("{}-{}", first, last));
+            }
+        }
+        files.push_back(fmt::format("{}:{}", file, fmt::join(ranges, ",")));
+    }
+    return fmt::to_string(fmt::join(files, " "));
 }
 
 }  // namespace brokersim

@@ -22,12 +22,21 @@ enum class DiffSide : std::uint8_t { before, after };
 /// before the gap stands for them, since a run that reaches it meets the change.
 ChangedLines changed_in(std::string_view diff, DiffSide side);
 
-/// The lines in which the sources below `root` differ from the commit. The error is git's message.
+/// The lines in which the sources below `root` differ from the commit, new files included.
+/// The error is git's message.
 tl::expected<ChangedLines, std::string> changed_since(const std::string& commit,
                                                       const std::string& root);
 
-/// The lines of the map that a run must reach to meet the changes. A changed line without code of
-/// its own, such as the second line of a statement, counts for the last line before it that has.
-std::set<const CodeLine*> code_of_changes(const ChangedLines& changed, const CodeMap& map);
+struct CodeOfChanges {
+    std::set<const CodeLine*> code;  // the lines of the map that a run must reach to meet them
+    ChangedLines unmeasured;         // in headers, outside functions, or in code that no run links
+};
+/// A changed line without code of its own, such as the second line of a statement, counts for the
+/// last line before it that has. root: has the sources of the map.
+CodeOfChanges code_of_changes(const ChangedLines& changed, const CodeMap& map,
+                              const std::string& root);
+
+/// "broker_core/wal/wal.h:3,10-12 broker_core/raft/log.h:7"
+std::string text_of(const ChangedLines& changed);
 
 }  // namespace brokersim

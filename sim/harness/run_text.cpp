@@ -193,8 +193,8 @@ std::string seed_line(const RunResult& result, std::uint64_t scenario_hash) {
         "\"source\":\"{}\",\"mutant\":{},\"seed\":\"{}\",\"verdict\":\"{}\",\"violated\":{},"
         "\"signature\":{},\"group\":{},\"trace_hash\":\"{:016x}\",\"events\":{},\"virtual_ns\":{},"
         "\"wall_ns\":{},\"attempts\":{},\"acked\":{},\"failed\":{},\"unknown\":{},\"unique\":{},"
-        "\"lost\":{},\"duplicated\":{},\"phantom\":{},\"asked\":{},\"never_sent\":{},\"budget_"
-        "exceeded\":{},\"faults\":{{{}}},"
+        "\"lost\":{},\"lost_legally\":{},\"duplicated\":{},\"phantom\":{},\"asked\":{},"
+        "\"never_sent\":{},\"budget_exceeded\":{},\"faults\":{{{}}},"
         "\"probes\":[{}],\"checks\":{},\"metrics\":{},\"symptoms\":{},\"resembles\":{},"
         "\"ack_gap_ns\":{}{}}}",
         json_quoted(result.scenario), scenario_hash, source_id().source,
@@ -202,7 +202,8 @@ std::string seed_line(const RunResult& result, std::uint64_t scenario_hash) {
         quoted_list(result.violated), json_quoted(result.signature),
         json_quoted(reports::group_of(result.signature)), result.trace_hash, result.events,
         result.virtual_ns, result.wall_ns, sums.attempts, sums.acked, sums.failed,
-        sums.indeterminate + sums.handed, sums.unique, sums.lost, sums.extra_illegal, sums.phantom,
+        sums.indeterminate + sums.handed, sums.unique, sums.lost,
+        result.judgement.count(reports::Code::lost_excused), sums.extra_illegal, sums.phantom,
         result.asked, result.never_sent, quoted_list(excesses), faults, probes,
         checks_json(result.check_counts()), metrics_json(result.metrics),
         quoted_list(result.symptom_names()), quoted_list(result.resemblances()),

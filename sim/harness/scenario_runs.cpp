@@ -5,6 +5,7 @@
 #include "reports/diagnosis/diagnosis.h"
 #include "scenarios/src/format/properties.h"
 #include "sim/engine/check_tripped.h"
+#include "sim/harness/seed_plan.h"
 #include "sim/planted/mutant.h"
 #include "sim/process/wall_clock.h"
 
@@ -48,7 +49,7 @@ ExitCode code_of(const Scenario& scenario, const ScenarioOutcome& outcome) {
                 return ExitCode::finding;
             }
             return reports::prove_too_little(outcome.voided + outcome.inconclusive, outcome.runs) ||
-                           outcome.has_only_idle_faults
+                           outcome.has_only_idle_faults || outcome.excused > 0
                        ? ExitCode::inconclusive
                        : met;
         case ExpectSpec::Kind::violates:
@@ -88,9 +89,9 @@ std::vector<std::uint64_t> seeds_of(const Scenario& scenario, std::optional<std:
     std::uint64_t const runs =
         count.value_or(measured ? scenario.expect.in_seeds_of : scenario.run.seed_count);
     for (std::uint64_t k = 0; k < runs; ++k) {
-        add(broker::mix64(seed.value_or(0) + k));
+        add(seed ? SeedPlan::seed_of(*seed, k) : broker::mix64(k));
     }
-    seeds.resize(std::max<std::size_t>(count.value_or(seeds.size()), pinned.size()));
+    seeds.resize(count.value_or(seeds.size()));
     return seeds;
 }
 
@@ -207,6 +208,8 @@ ScenarioOutcome run_seeds(const Scenario& scenario, const std::vector<std::uint6
         outcome.acked += static_cast<std::uint64_t>(result.acked);
         outcome.asked += result.asked;
         outcome.never_sent += result.never_sent;
+        outcome.lost_legally += result.lost_legally;
+        outcome.excused += result.is_excused ? 1U : 0U;
         outcome.passed += result.verdict == name_of(RunVerdict::pass) ? 1U : 0U;
         outcome.failed += result.verdict == name_of(RunVerdict::fail) ? 1U : 0U;
         outcome.voided += result.verdict == name_of(RunVerdict::void_run) ? 1U : 0U;

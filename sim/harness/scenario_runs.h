@@ -18,7 +18,7 @@ namespace brokersim {
 
 /// The seeds to run for a scenario: from the arguments, from the list in its file, or derived from
 /// a counter. Unless `seed` is given, the pinned seeds of its regressions come first, each only
-/// once, and all of them. They count towards `count`.
+/// once. They count towards `count`. Different values of `seed` share no seeds.
 std::vector<std::uint64_t> seeds_of(const Scenario& scenario, std::optional<std::uint64_t> seed,
                                     std::optional<std::uint64_t> count);
 
@@ -38,6 +38,8 @@ struct ScenarioOutcome {
     std::uint64_t acked = 0;
     std::uint64_t asked = 0;          // messages that the scenario asks for
     std::uint64_t never_sent = 0;     // messages that the run had no time to send
+    std::uint64_t lost_legally = 0;   // messages
+    std::uint64_t excused = 0;        // runs with RunResult::is_excused
     std::vector<std::string> missed;  // entries of `sometimes` not reached, after enough seeds
     /// Whether no random fault took effect, although enough seeds had some.
     bool has_only_idle_faults = false;

@@ -51,6 +51,8 @@ reports::SeedResult seed_result_of(const Scenario& scenario, const RunOptions& o
     seed.acked = run.judgement.sums.acked;
     seed.asked = run.asked;
     seed.never_sent = run.never_sent;
+    seed.lost_legally = run.judgement.count(reports::Code::lost_excused);
+    seed.is_excused = run.is_excused;
     seed.lost = run.judgement.sums.lost;
     seed.duplicated = run.judgement.sums.extra_illegal;
     for (const FaultCount& count : run.fault_counts) {

@@ -6,6 +6,8 @@
 #include "reports/results/swarms.h"
 
 #include <algorithm>
+#include <span>
+#include <utility>
 
 namespace brokersim {
 namespace {
@@ -15,6 +17,50 @@ constexpr std::uint64_t twice_one_in = 20;  // one chunk in 20 runs twice, to ch
 // After the opening chunks, every third chunk goes to scenarios that have chunks reserved.
 constexpr std::uint64_t reserved_one_in = 3;
 
+using Scenarios = std::span<reports::CampaignScenario* const>;
+
+std::uint64_t wanted_by(Scenarios scenarios) {
+    std::uint64_t seeds = 0;
+    for (const reports::CampaignScenario* const one : scenarios) {
+        seeds += wanted_first(*one);
+    }
+    return seeds;
+}
+
+/// Each share is the difference of two rounded prefix sums, so the shares add up exactly.
+void scale_to(Scenarios scenarios, std::uint64_t seeds) {
+    std::uint64_t const wanted = std::max<std::uint64_t>(wanted_by(scenarios), 1);
+    auto const rounded = [&](std::uint64_t sum) { return (sum * seeds + wanted - 1) / wanted; };
+    std::uint64_t sum = 0;
+    for (reports::CampaignScenario* const one : scenarios) {
+        std::uint64_t const before = std::exchange(sum, sum + wanted_first(*one));
+        one->seeds_first = rounded(sum) - rounded(before);
+    }
+}
+
+/// Gives the swarms opening seeds in proportion to their weights, and draws their order by weight.
+void weigh_swarms(Scenarios swarms, std::uint64_t campaign_seed) {
+    std::uint64_t most_seeds = 0;
+    std::uint64_t most_weight = 1;
+    std::uint64_t weights = 0;
+    for (const reports::CampaignScenario* const one : swarms) {
+        most_seeds = std::max(most_seeds, wanted_first(*one));
+        most_weight = std::max(most_weight, one->weight);
+        weights += one->weight;
+    }
+    for (std::size_t place = 0; place < swarms.size(); ++place) {
+        std::uint64_t left = broker::mix64(broker::fold64(campaign_seed, place)) % weights;
+        std::size_t drawn = place;
+        for (; left >= swarms[drawn]->weight; ++drawn) {
+            left -= swarms[drawn]->weight;
+        }
+        reports::CampaignScenario& next = *swarms[place];
+        std::swap(next, *swarms[drawn]);
+        weights -= next.weight;
+        next.seeds_first = std::max<std::uint64_t>(most_seeds * next.weight / most_weight, 1);
+    }
+}
+
 }  // namespace
 
 std::uint64_t wanted_first(const reports::CampaignScenario& one) {
@@ -23,7 +69,28 @@ std::uint64_t wanted_first(const reports::CampaignScenario& one) {
 }
 
 std::uint64_t opening_chunks(const reports::CampaignScenario& one) {
-    return std::max<std::uint64_t>((wanted_first(one) + seeds_per_chunk - 1) / seeds_per_chunk, 1);
+    return (wanted_first(one) + seeds_per_chunk - 1) / seeds_per_chunk;
+}
+
+void deal_opening_seeds(reports::Manifest& manifest) {
+    std::vector<reports::CampaignScenario*> swarms;
+    std::vector<reports::CampaignScenario*> others;
+    std::uint64_t listed = 0;
+    for (reports::CampaignScenario& one : manifest.scenarios) {
+        if (one.mutant.empty() && one.listed_seeds.empty()) {
+            (one.drawn && one.weight > 1 ? swarms : others).push_back(&one);
+        } else if (one.mutant.empty()) {
+            listed += wanted_first(one);
+        }
+    }
+    weigh_swarms(swarms, manifest.campaign_seed);
+    std::uint64_t const left = manifest.seeds - std::min(manifest.seeds, listed);
+    if (manifest.seeds > 0 && left < wanted_by(swarms) + wanted_by(others)) {
+        std::uint64_t const of_others = std::min(
+            wanted_by(others), std::max(left / 2, left - std::min(left, wanted_by(swarms))));
+        scale_to(others, of_others);
+        scale_to(swarms, left - of_others);
+    }
 }
 
 SeedPlan::SeedPlan(const reports::Manifest& manifest)
@@ -110,8 +177,9 @@ std::uint64_t SeedPlan::seed_at(std::uint64_t k) const {
 }
 
 std::uint64_t SeedPlan::opening_seeds(std::size_t scenario) const {
+    const reports::CampaignScenario& one = manifest_.scenarios[scenario];
     return std::max<std::uint64_t>(
-        {first_share(scenario), manifest_.scenarios[scenario].listed_seeds.size(), 1});
+        {first_share(scenario), one.listed_seeds.size(), one.seeds_first > 0 ? 1U : 0U});
 }
 
 std::uint64_t SeedPlan::first_share(std::size_t scenario) const {

@@ -3,7 +3,7 @@
 // Chunk c is the 64 consecutive numbers k = 64c .. 64c + 63, and seed(k) = mix(mix(S) + k) for the
 // campaign seed S, so that campaigns with neighbouring seeds share no drawn run.
 // The opening chunks go to the scenarios in turn. A scenario opens with one chunk of as many seeds
-// as its file sets (at most 64; fewer, but at least one, if the campaign has fewer seeds in total).
+// as the manifest says (at most 64).
 // If the file lists seeds, it opens with all of them, in as many chunks as they fill, however few
 // seeds the campaign has. Every third later chunk goes to a scenario that has reserved chunks,
 // while any are left. Each other one goes to a scenario that is drawn by weight from the hash of
@@ -36,6 +36,10 @@ struct ChunkPlan {
 /// many seeds a scenario wants in them, and opening_chunks() how many chunks those fill.
 std::uint64_t wanted_first(const reports::CampaignScenario& one);
 std::uint64_t opening_chunks(const reports::CampaignScenario& one);
+
+/// Prepares a new manifest, so that a campaign plays its swarms by weight however short it is, and
+/// no more seeds than it has. If those are too few for all scenarios, the swarms get half of them.
+void deal_opening_seeds(reports::Manifest& manifest);
 
 class SeedPlan {
 public:

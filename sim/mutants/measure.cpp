@@ -123,7 +123,8 @@ reports::SeedResult Measurer::lost(const Slot& slot, const std::string& violated
 }
 
 void Measurer::on_end(Slot& slot, const WorkerEnd& end) {
-    if (end.kind == WorkerEnd::Kind::trouble) {
+    // If only the planted bug exhausts the memory, the seed has found it. The clean run tells.
+    if (end.kind == WorkerEnd::Kind::trouble && (end.cause != "memory" || slot.asks_clean)) {
         // The message names the seed: if the machine is not at fault, that seed needs too much
         // memory.
         slot.outcome->trouble = fmt::format("seed {:#x}: {}", lost(slot, "", "").seed, end.text);

@@ -224,8 +224,9 @@ ExitCode tell_unready(const std::vector<Prepared>& unready, const MutantsCommand
     return code;
 }
 
+/// Only a campaign that has played all its seeds can show that.
 bool survives(const MutantScore& score) {
-    return !score.is_found() && !score.is_unproven();
+    return !score.is_found() && !score.is_unproven() && score.figures.campaigns > 0;
 }
 
 bool is_undisturbed(const MutantScore& score) {

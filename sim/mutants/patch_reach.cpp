@@ -1,6 +1,7 @@
 // Asks one worker for the feedback of each run.
 #include "sim/mutants/patch_reach.h"
 
+#include "files/installation.h"
 #include "sim/coverage/changed_lines.h"
 #include "sim/planted/mutant_build.h"
 #include "sim/process/wall_clock.h"
@@ -44,8 +45,9 @@ tl::expected<bool, std::string> reaches_patch(std::span<ListedRuns> lists, const
         return tl::unexpected(map.error());
     }
     std::set<std::uint64_t> blocks;
-    for (const CodeLine* const line :
-         code_of_changes(changed_in(patch.diff, DiffSide::before), *map)) {
+    CodeOfChanges const changes =
+        code_of_changes(changed_in(patch.diff, DiffSide::before), *map, shared_files());
+    for (const CodeLine* const line : changes.code) {
         blocks.insert(line->blocks.begin(), line->blocks.end());
     }
     if (blocks.empty()) {

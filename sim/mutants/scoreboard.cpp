@@ -223,7 +223,8 @@ std::optional<MinimalSize> parse_shrunk(const std::string& output) {
     std::istringstream lines{output};
     for (std::string line; std::getline(lines, line);) {
         Json const json = Json::parse(line, nullptr, false);
-        if (json.is_object() && json.value("type", "") == "shrunk") {
+        if (json.is_object() && json.value("type", "") == "shrunk" &&
+            json.value("finished", false)) {
             return size_of(json);
         }
     }

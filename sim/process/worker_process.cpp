@@ -28,7 +28,7 @@ WorkerEnd end_of(const ProcessEnd& end, std::int64_t timeout_ns) {
     }
     ExitStatus const status = std::get<ExitStatus>(end);
     if (status.exited_with(static_cast<int>(ExitCode::environment))) {
-        return {Kind::trouble, "out of memory, or a temporary file failed"};
+        return {Kind::trouble, "out of memory, or a temporary file failed", "memory"};
     }
     if (status.exited_with(static_cast<int>(ExitCode::scenario))) {
         return {Kind::trouble, "the worker could not read its scenario"};

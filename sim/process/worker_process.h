@@ -18,7 +18,7 @@ struct WorkerEnd {
 
     Kind kind = Kind::trouble;
     std::string text;
-    std::string cause;         // for the signature: "SIGSEGV", "exit.3", "hang.wall_limit"
+    std::string cause;  // for the signature: "SIGSEGV", "exit.3", "hang.wall_limit", "memory"
     std::optional<Hang> hang;  // the event, if the worker hung within one
 
     /// The id of the rule that a crash or a hang violates.

@@ -167,6 +167,7 @@ RunResult play(const Scenario& scenario, std::uint64_t seed, const RunOptions& o
         result.verdict = RunVerdict::inconclusive;
         result.inconclusive_reasons.push_back(std::move(unstored));
     }
+    withhold_pass(scenario.expect, result);
     collect_symptoms(world.violations(), hung, result);
     result.plan = std::move(config.plan);  // moved last, since `world` refers to the plan
     return result;

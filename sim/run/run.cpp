@@ -6,10 +6,16 @@
 #include "sim/run/diagnose.h"
 #include "sim/run/play.h"
 #include "sim/run/stages.h"
+#include "sim/run/verdict.h"
 
 #include <algorithm>
 
 namespace brokersim {
+namespace {
+
+bool trusts_plants = false;
+
+}  // namespace
 
 using reports::Code;
 
@@ -86,7 +92,20 @@ reports::CheckCounts RunResult::check_counts() const {
     return counts;
 }
 
+void trust_plants() {
+    trusts_plants = true;
+}
+
 RunResult run_once(const Scenario& scenario, std::uint64_t seed, const RunOptions& options) {
+    if (!scenario.plant.empty() && !trusts_plants) {
+        RunResult refused;
+        refused.scenario = scenario.name;
+        refused.seed = seed;
+        refused.verdict = RunVerdict::void_run;
+        add_void(refused, VoidReason::fault_refused,
+                 "run_once cannot plant " + scenario.plant + "; `brokersim run` can");
+        return refused;
+    }
     if (options.timeline != nullptr) {
         RunResult result =
             play_observed(scenario, seed, options, StoryDetail::all, *options.timeline);

@@ -101,6 +101,8 @@ struct RunResult {
     reports::AckGap ack_gap = {};                   // the longest one
     reports::SendRates send_rates = {};             // only with RunOptions::full_report
     std::int64_t cpu_ns = 0;                        // measured by the caller, like wall_ns
+    /// The run broke a property that `holds` names, and its settings excuse that. It cannot pass.
+    bool is_excused = false;
 
     [[nodiscard]] bool violates(std::string_view property) const;
     /// The names of the symptoms: "short_write_ignored", "R9.vote", "stuck", "LOST_ACKED".
@@ -153,8 +155,12 @@ struct RunOptions {
 using MakeSpillFile = std::shared_ptr<SpillFile> (*)();
 void spill_runs_with(MakeSpillFile make);
 
+/// For a program that has itself chosen the executable for each Scenario::plant: from now on
+/// run_once() plays such scenarios. Call it before any other thread starts a run.
+void trust_plants();
+
 /// Runs and judges. Depends on nothing but its arguments, and threads may call it at the same time.
-/// It runs the broker code that is linked in; Scenario::plant does not select a planted bug.
+/// It runs the broker code that is linked in, so a scenario with Scenario::plant is void.
 /// Requires: the parser accepts the scenario.
 RunResult run_once(const Scenario& scenario, std::uint64_t seed, const RunOptions& options = {});
 

@@ -1,6 +1,7 @@
 // The order of reductions, coarse to fine.
 #include "sim/run/shrink.h"
 
+#include "reports/diagnosis/diagnosis.h"
 #include "scenarios/src/format/run_config.h"
 #include "sim/run/candidate.h"
 #include "sim/run/scripted_plan.h"
@@ -154,12 +155,16 @@ void reduce_cluster(Candidates& candidates) {
     });
 }
 
+std::string why_of(std::string_view state, const std::string& signature) {
+    constexpr std::size_t length_max = 200;
+    return (std::string{state} + " fails with " + signature).substr(0, length_max);
+}
+
 Scenario as_starting_point(const Scenario& scenario, const std::vector<Element>& plan,
                            std::uint64_t seed, const std::string& signature) {
     Scenario first = with_script(scenario, plan, seed);
     first.name = "shrunk";
-    first.why = "Shrunk: fails with " + signature;
-    first.why.resize(std::min<std::size_t>(first.why.size(), 200));
+    first.why = why_of("Partly shrunk:", signature);
     std::erase_if(first.tags, [](const std::string& tag) { return tag != "demonstration"; });
     first.covers.clear();
     first.weight.reset();
@@ -239,7 +244,8 @@ ShrinkResult shrink(const Scenario& scenario, const std::vector<Element>& plan, 
     // A later reduction may enable an earlier one, so repeat until nothing changes, at most three
     // times.
     constexpr int rounds_max = 3;
-    for (int round = 0; round < rounds_max && !candidates.stopped(); ++round) {
+    bool is_stable = false;
+    for (int round = 0; round < rounds_max && !is_stable && !candidates.stopped(); ++round) {
         std::uint64_t const before = candidates.best().hash;
         // These come first, because they make all later attempts cheaper.
         end_after_violation(candidates);
@@ -255,13 +261,14 @@ ShrinkResult shrink(const Scenario& scenario, const std::vector<Element>& plan, 
         reduce_cluster(candidates);
         reduce_time(candidates);
         reduce_settings(candidates);
-        if (candidates.best().hash == before) {
-            break;
-        }
+        is_stable = candidates.best().hash == before;
     }
     round_values(candidates);
     result.finished = !candidates.stopped();
     finish(candidates, scenario);
+    if (result.finished && is_stable) {
+        result.scenario.why = why_of(reports::fully_shrunk, signature);
+    }
     result.settings = unusual_settings(candidates.best());
     for (const Element& element : plan) {
         const std::vector<ScriptElement>& kept = candidates.best().faults.script;

@@ -8,6 +8,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <tuple>
 
 namespace brokersim {
 namespace {
@@ -290,6 +291,22 @@ void decide(RunResult& result, const Ending& ending) {
                                                      : "not every partition was read to its end");
     } else {
         result.verdict = RunVerdict::pass;
+    }
+}
+
+void withhold_pass(const ExpectSpec& expect, RunResult& result) {
+    const reports::Sums& sums = result.judgement.sums;
+    for (const auto& [property, count, what] :
+         {std::tuple{"no_lost_acks", sums.excused, "acknowledged messages are lost"},
+          std::tuple{"no_duplicates", sums.extra_legal, "copies too many are stored"}}) {
+        if (count > 0 && std::ranges::count(expect.holds, property) > 0 &&
+            result.verdict == RunVerdict::pass) {
+            result.verdict = RunVerdict::inconclusive;
+            result.is_excused = true;
+            result.inconclusive_reasons.push_back(
+                fmt::format("`holds` names {}, but {} {}, which the settings or the damage excuse",
+                            property, count, what));
+        }
     }
 }
 

@@ -40,6 +40,8 @@ void collect_violated(RunResult& result);
 /// Checks the probes. A required probe that no broker reached makes the run void.
 void collect_probes(const Scenario& scenario, RunResult& result);
 void decide(RunResult& result, const Ending& ending);
+/// Makes a run inconclusive that passes only because a property that it names is excused.
+void withhold_pass(const ExpectSpec& expect, RunResult& result);
 
 /// Explains why the workload stored nothing and so proves nothing; empty if that is not the case.
 /// The judge cannot tell, because the settle phase sends messages of its own. Scenarios whose

@@ -44,7 +44,8 @@ std::vector<std::string> by_symptom(const Failures& failures) {
 }
 
 std::vector<std::string> by_bug(const Failures& failures) {
-    std::map<std::string, std::string> const bugs = brokersim::reports::bugs_of(failures);
+    std::map<std::string, std::string> const bugs = brokersim::reports::bugs_of(
+        failures, {{"", 10 * failures.size()}});  // one run in ten fails
     std::vector<std::string> lines = by_symptom(failures);
     for (std::string& line : lines) {
         line = bugs.at(line);

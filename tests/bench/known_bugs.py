@@ -6,7 +6,8 @@
 Draws planted bugs by chance, and plays three nights for each in a build that takes its broker for
 clean. The first night's entries become the known findings; a bug that this night misses is skipped.
 The second night has other seeds, and should be green. The third has the next of these bugs from
-another source file as well, and should be red. Needs the ninja target `brokersim-regressed`.
+another source file as well. It should stay red with the entries of either bug alone, and with each
+entry that it offers itself. Needs the ninja target `brokersim-regressed`.
 """
 
 import argparse
@@ -40,6 +41,16 @@ def night(options, name, seed, bugs, known=()):
     return json.loads((folder / "summary.json").read_text())["bugs"]
 
 
+def stays_red(options, bug, known):
+    """Whether the third night of this bug has a bug that these entries do not tolerate."""
+    folder = options.keep / f"{bug}-third"
+    known_file = folder.with_name(folder.name + ".json")
+    known_file.write_text(json.dumps(known))
+    subprocess.run([options.program, "merge", folder, "--known", known_file], capture_output=True,
+                   check=False)
+    return bool(json.loads((folder / "summary.json").read_text())["bugs"])
+
+
 def first_nights(options, pool):
     """(entries by bug, the number of bugs that were skipped)"""
     left = sorted(path.stem for path in (TOP / "faults/mutants").glob("*.patch"))
@@ -62,7 +73,9 @@ def later_nights(options, bug, entries):
     after = order[order.index(bug):] + order
     other = next(one for one in after if source_of(one) != source_of(bug))
     alone = night(options, "second", 1, [bug], entries[bug])
-    beside = night(options, "third", 2, [bug, other], entries[bug])
+    offered = [[one["known_entry"]] for one in night(options, "third", 2, [bug, other])]
+    beside = all(stays_red(options, bug, known)
+                 for known in (entries[bug], entries[other], *offered))
     print(f"{bug:<42} {len(entries[bug])} entries; alone {'RED' if alone else 'green'}; "
           f"with {other} {'red' if beside else 'GREEN'}", flush=True)
     return not alone, bool(beside)
@@ -85,8 +98,9 @@ def main():
         options.keep.mkdir(parents=True, exist_ok=True)
         entries, skipped = first_nights(options, pool)
         green, red = zip(*pool.map(lambda bug: later_nights(options, bug, entries), entries))
-    print(f"{len(entries)} bugs ({skipped} more were not found): {sum(green)} second nights are "
-          f"green, {sum(red)} third nights are red")
+    print(f"{len(entries)} bugs ({skipped} more were not found), "
+          f"{sum(map(len, entries.values())) / len(entries):.2f} entries each: "
+          f"{sum(green)} second nights are green, {sum(red)} third nights are red")
 
 
 if __name__ == "__main__":

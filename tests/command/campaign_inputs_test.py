@@ -170,7 +170,7 @@ def test_two_controls_with_one_hash(tmp_path):
     twins = [scenario(tmp_path, name, stuck_scenario(tmp_path).name, tags=["demonstration"],
                       expect={"holds": None, "violates": "liveness"})
              for name in ("first-twin", "second-twin")]
-    campaign(tmp_path / "twins", "--seeds", 10, scenarios=[*twins, ALONE])
+    campaign(tmp_path / "twins", "--seeds", 100, scenarios=[*twins, ALONE])
     names = [canary["scenario"] for canary in summary(tmp_path / "twins")["canaries"]]
     assert names == ["first-twin", "second-twin"], "each has a row"
 

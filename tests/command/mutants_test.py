@@ -250,6 +250,11 @@ def test_outside(tmp_path):
                      tmp_path / "outside")
     assert result.returncode == 1 and "survives: changes-nothing" in result.stderr, \
         "what changes nothing survives: 1"
+    greedy = "(::operator delete(::operator new(std::size_t{1} << 50U)), 0) + "
+    result = mutants("run", "--patch", patch("greedy", source.replace(stamp, greedy + stamp, 1)),
+                     "--campaigns", 1, "--seeds", 2, "--out", tmp_path / "outside")
+    assert result.returncode == 0 and "survives" not in result.stderr, \
+        "a run that exhausts the memory only with the bug has found it"
     after = subprocess.run(["git", "status", "--porcelain"], cwd=ROOT, capture_output=True,
                            text=True, check=False).stdout
     assert before == after, "the source tree is as it was"

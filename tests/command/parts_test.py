@@ -2,6 +2,7 @@
 
 import json
 import os
+import re
 import signal
 import subprocess
 import sys
@@ -147,8 +148,9 @@ def test_late_parts(tmp_path):
     one = run("merge", together, "--out", tmp_path / "of-late")
     assert one.returncode == 0 and merged(tmp_path / "of-late") == merged(whole(tmp_path)), \
         "they merge to what one machine did"
-    assert (tmp_path / "of-late/junit.xml").read_text() == \
-        (whole(tmp_path) / "junit.xml").read_text(), "junit.xml, too"
+    late, at_once = (re.sub(r' time="[\d.]+"', "", (folder / "junit.xml").read_text())
+                     for folder in (tmp_path / "of-late", whole(tmp_path)))
+    assert late == at_once, "junit.xml, too, apart from its times"
     status = json.loads(run("status", together, "--json").stdout)
     assert status["seeds"] == summary(tmp_path / "of-late")["seeds"] and \
         len(status["parts"]) == 4 and status["phase"] == "over", "status sums the parts up"

@@ -178,8 +178,9 @@ def test_author(tmp_path):
         assert pinned_one.returncode == 0 and f'"seed": "{seed}"' in open(os.path.join(
             own, path)).read(), f"regress --pin: the scenario has its seed: {pinned_one.stderr}"
     assert scenario("check", path, cwd=own)[0] == 0, "and is right"
-    played = brokersim_there("run", path, "--seeds", "1", "--json").stdout
-    assert played.count('"type":"seed"') == 2, "and plays both, however few seeds are asked for"
+    played = brokersim_there("run", path, "--seeds", "2", "--json").stdout
+    assert played.count('"type":"seed"') == 2 and f'"seed":"{seed}"' in played, \
+        "and plays them first"
 
     full = os.path.join(own, path)
     text = json.load(open(full))

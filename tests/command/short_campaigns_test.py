@@ -42,7 +42,7 @@ def test_last_swarm_runs_first(tmp_path):
 def test_no_claim_about_unplayed_scenarios(tmp_path):
     out, known = tmp_path / "short", tmp_path / "absent.json"
     known.write_text('[{"signature": "L1/stuck.sent/crash.power", "until": "2999-01-01"}]')
-    done = campaign(out, "--budget", "100ms", "-j", 2, "--known", known,
+    done = campaign(out, "--budget", "100ms", "-j", 2, "--seed", 1, "--known", known,
                     scenarios=[scripted_scenarios(tmp_path), RANDOM_CRASHES])
     while done.returncode == 0 and summary(out)["seeds"] < 300:  # enough for "looks fixed"
         done = run("campaign", "--resume", "--budget", "200ms", "-j", 2, "--out", out)

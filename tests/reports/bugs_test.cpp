@@ -24,74 +24,54 @@ TEST_CASE("groups: one fact under other faults, events and rules is one group", 
     CHECK(group_of("odd") == "odd");
 }
 
-TEST_CASE("bugs: first symptoms are one bug if their runs show each other", "[summary]") {
+namespace {
+
+struct Runs {
+    std::size_t count;
+    std::vector<std::string> symptoms;
+    std::vector<std::string> resembles = {};
+};
+
+/// How many bugs these failures are, among so many runs.
+std::size_t bugs_among(std::uint64_t runs, std::initializer_list<Runs> kinds) {
     std::vector<SeedResult> seeds;
-    auto const add = [&](std::size_t count, const std::vector<std::string>& symptoms,
-                         const std::vector<std::string>& resembles = {}) {
+    for (const Runs& kind : kinds) {
         SeedResult seed = failed_seed(0, "R16/old/none");
-        seed.symptoms = symptoms;
-        seed.resembles = resembles;
-        seeds.insert(seeds.end(), count, seed);
-    };
-    add(10, {"R25", "R7", "R12"});
-    add(9, {"R7", "R25"});    // each shows the other
-    add(2, {"R12"});          // rare, and a consequence of the first bug: yet it may be another one
-    add(15, {"R20", "R25"});  // as frequent, and the others never show it
-    add(3, {"R13", "R25"});   // rare, and it leads to the first bug's symptom
-    add(8, {"R14"}, {"R25"});  // only resembles the first bug, and is not rare enough for that
-    add(1, {"R15", "R13"});    // leads only to a rare symptom of the first bug
-    add(1, {"R9.vote"});       // rare, and unrelated
-    add(1, {});                // of a campaign that recorded no symptoms
-    add(10, {"general"}, {"special"});
-    add(5, {"special"}, {"general"});  // later violations have not ruled it out in these runs
+        seed.symptoms = kind.symptoms;
+        seed.resembles = kind.resembles;
+        seeds.insert(seeds.end(), kind.count, seed);
+    }
     std::vector<const SeedResult*> failures;
+    failures.reserve(seeds.size());
     for (const SeedResult& seed : seeds) {
         failures.push_back(&seed);
     }
-    std::map<std::string, std::string> const wanted = {
-        {"R25", "R25"},         {"R7", "R25"},          {"R12", "R12"},
-        {"R20", "R20"},         {"R13", "R25"},         {"R9.vote", "R9.vote"},
-        {"R16/old", "R16/old"}, {"general", "general"}, {"special", "general"},
-        {"R14", "R14"},         {"R15", "R15"}};
-
-    CHECK(bugs_of(failures) == wanted);
-    std::reverse(failures.begin(), failures.end());
-    CHECK(bugs_of(failures) == wanted);
+    auto const bugs = bugs_of(failures, {{seeds.front().scenario, runs}});
+    std::ranges::reverse(failures);
+    CHECK(bugs_of(failures, {{seeds.front().scenario, runs}}) == bugs);
+    return static_cast<std::size_t>(
+        std::ranges::count_if(bugs, [](const auto& one) { return one.first == one.second; }));
 }
 
-TEST_CASE("bugs: the rarer a symptom is, the less evidence joins it to another", "[summary]") {
-    struct Runs {
-        std::size_t count;
-        std::vector<std::string> symptoms;
-        std::vector<std::string> resembles = {};
-    };
-    auto const are_joined = [](const Runs& large, const Runs& small) {
-        std::vector<SeedResult> seeds;
-        for (const Runs& runs : {large, small}) {
-            SeedResult seed = failed_seed(0, "R16/old/none");
-            seed.symptoms = runs.symptoms;
-            seed.resembles = runs.resembles;
-            seeds.insert(seeds.end(), runs.count, seed);
-        }
-        std::vector<const SeedResult*> failures;
-        failures.reserve(seeds.size());
-        for (const SeedResult& seed : seeds) {
-            failures.push_back(&seed);
-        }
-        return bugs_of(failures).at(small.symptoms.front()) == large.symptoms.front();
-    };
+}  // namespace
 
-    CHECK(are_joined({30, {"cause", "effect"}}, {2, {"effect"}}));
-    CHECK_FALSE(are_joined({30, {"cause", "effect"}}, {3, {"effect"}}));
-    CHECK_FALSE(are_joined({30, {"cause", "stuck"}}, {1, {"stuck"}}));
-    CHECK_FALSE(are_joined({30, {"cause"}}, {1, {"other"}}));
+TEST_CASE("bugs: a symptom joins a bug that all its runs show", "[summary]") {
+    CHECK(bugs_among(400, {{10, {"R25", "R7"}}, {9, {"R7", "R25"}}}) == 1);
+    CHECK(bugs_among(400, {{30, {"cause"}}, {10, {"unsure"}, {"cause"}}}) == 1);
+    CHECK(bugs_among(400, {{30, {"R9.vote", "R9.term"}}, {3, {"R9.term"}}}) == 1);
+}
 
-    CHECK(are_joined({30, {"cause"}}, {10, {"unsure"}, {"cause"}}));
-    CHECK_FALSE(are_joined({30, {"cause"}}, {11, {"unsure"}, {"cause"}}));
+TEST_CASE("bugs: one run with a symptom alone keeps it apart", "[summary]") {
+    CHECK(bugs_among(400, {{90, {"R25", "R7"}}, {80, {"R7", "R25"}}, {1, {"R7"}}}) == 2);
+    CHECK(bugs_among(400, {{30, {"cause", "effect"}}, {1, {"effect"}}}) == 2);
+    CHECK(bugs_among(400, {{30, {"R9.vote"}}, {3, {"R9.term"}}}) == 2);
+    CHECK(bugs_among(400, {{30, {"R7"}}, {1, {}}}) == 2);
+}
 
-    CHECK(are_joined({30, {"special"}, {"general"}}, {15, {"general"}}));
-    CHECK_FALSE(are_joined({30, {"special"}, {"general"}}, {16, {"general"}}));
-    CHECK_FALSE(are_joined({30, {"special"}, {"general"}}, {15, {"general"}, {"third"}}));
+TEST_CASE("bugs: meeting a frequent bug, or ending like it, proves nothing", "[summary]") {
+    CHECK(bugs_among(400, {{380, {"R25"}}, {10, {"R7", "R25"}}}) == 2);
+    CHECK(bugs_among(400, {{30, {"stuck"}}, {10, {"R7", "stuck"}}}) == 2);
+    CHECK(bugs_among(400, {{30, {"LOST_ACKED"}}, {10, {"R7", "LOST_ACKED"}}}) == 2);
 }
 
 TEST_CASE("summary: two bugs with one signature are two cases, and one finding", "[summary]") {
@@ -134,6 +114,8 @@ TEST_CASE("summary: one bug in two scenarios is one finding, unless a part is kn
         chunk.scenario = chunk.scenario_hash = seed.scenario;
         chunk.chunk = number;
         chunk.add(seed);
+        chunk.seeds += 60;  // so that the two rarely meet by chance
+        chunk.passed += 60;
         lines += to_json(seed) + "\n" + to_json(chunk) + "\n";
     }
     Merge merge;
@@ -147,7 +129,7 @@ TEST_CASE("summary: one bug in two scenarios is one finding, unless a part is kn
     CHECK(summary.red_bugs() == 1);
     CHECK(xml.find("<failure") == xml.rfind("<failure"));
     CHECK(xml.find("1 more seed fails alike: 0x1c1 of two") != std::string::npos);
-    CHECK(xml.find("listed in another suite: R25/a/x") != std::string::npos);
+    CHECK(xml.find("1 seed failed: see the suite bugs") != std::string::npos);
 
     Summary const known =
         summarise(merge, manifest_of(), {{{"R25/a/x", "#1", "2099-01-01", ""}}, "2026-01-01"}, {});
@@ -184,7 +166,7 @@ TEST_CASE("summary: signatures of one group stand together, and count as one bug
     CHECK_THAT(campaign_page(summary), Catch::Contains("The 2 ways in which it failed"));
 }
 
-TEST_CASE("junit: seeds that fail alike are one case", "[summary]") {
+TEST_CASE("junit: seeds that fail alike are one case, named after their bug", "[summary]") {
     std::string lines;
     ChunkResult chunk;
     chunk.scenario = "s";
@@ -203,7 +185,8 @@ TEST_CASE("junit: seeds that fail alike are one case", "[summary]") {
         junit_xml(summarise(merge, manifest_of(), {{}, "2026-01-01"}, {}), merge);
     CHECK(xml.find(R"(failures="2")") != std::string::npos);
     CHECK(xml.find("2 more seeds fail alike: 0x100, 0x102") != std::string::npos);
-    CHECK(xml.find(R"(name="seed 0x103")") != std::string::npos);
+    CHECK(xml.find(R"(classname="bugs" name="R9/x" time=")") != std::string::npos);
+    CHECK(xml.find(R"(classname="s" name="seeds" time=")") != std::string::npos);
 }
 
 }  // namespace brokersim::reports

@@ -80,13 +80,54 @@ TEST_CASE("triage: the offered entry ends after two weeks", "[summary]") {
           R"("symptoms": ["R25", "R7"], "consequences": ["R4"]})");
 }
 
-TEST_CASE("triage: a consequence of a known bug may come first, but only rarely", "[summary]") {
-    Background const known = knowing(summary_of(failing({{30, {"R7", "LOST_ACKED"}}})));
+TEST_CASE("triage: a consequence of a known bug is tolerated only beside it", "[summary]") {
+    Background const known = knowing(summary_of(failing({{30, {"R7", "R25", "LOST_ACKED"}}})));
 
-    CHECK_FALSE(summary_of(failing({{30, {"R7"}}, {3, {"LOST_ACKED"}}}), known).is_red());
-    CHECK(summary_of(failing({{30, {"R7"}}, {4, {"LOST_ACKED"}}}), known).is_red());
-    CHECK(summary_of(failing({{1, {"LOST_ACKED"}}}), known).is_red());
-    CHECK(summary_of(failing({{30, {"R7"}}, {1, {"R9"}}}), known).is_red());
+    CHECK_FALSE(summary_of(failing({{3, {"R7"}}, {9, {"R25", "R7"}}}), known).is_red());
+    CHECK(summary_of(failing({{60, {"R7"}}, {1, {"R25"}}}), known).is_red());
+    CHECK(summary_of(failing({{60, {"R7"}}, {1, {"LOST_ACKED"}}}), known).is_red());
+    CHECK(summary_of(failing({{30, {"R7"}}, {1, {"R9", "R7"}}}), known).is_red());
+}
+
+TEST_CASE("triage: a bug that a known one always precedes turns the campaign red", "[summary]") {
+    Background const known = knowing(summary_of(failing({{30, {"R7", "R25"}}})));
+
+    Summary const next = summary_of(failing({{30, {"R7"}}, {2, {"R7", "G3"}}}), known);
+
+    REQUIRE(next.red_bugs() == 1);
+    CHECK(next.bugs.front().name() == "G3");
+    CHECK_FALSE(summary_of(failing({{2, {"R7", "G3"}}}), knowing(next)).is_red());
+}
+
+TEST_CASE("triage: the entry of one of two bugs leaves the other red", "[summary]") {
+    std::vector<SeedResult> const both =
+        failing({{20, {"R7", "G3"}}, {20, {"G3", "R7"}}, {9, {"R7"}}, {1, {"G3"}}});
+    Background known = knowing(summary_of(both));
+    REQUIRE(known.known.size() == 2);
+    known.known.erase(known.known.begin() + GENERATE(0, 1));
+
+    CHECK(known.known.front().bug.consequences.empty());
+    CHECK(summary_of(both, known).red_bugs() == 1);
+}
+
+TEST_CASE("card: it links the run with the worst harm", "[summary]") {
+    std::vector<SeedResult> seeds = failing({{9, {"R7"}}});
+    seeds[2].duplicated = 50;
+    seeds[5].lost = 3;
+    seeds[2].damage = seeds[5].damage = "harm";
+
+    CHECK_THAT(summary_markdown(summary_of(seeds)),
+               Contains("the worst (`" + bundle_path(seeds[5]) + "/report.html`)"));
+}
+
+TEST_CASE("card: only a finished shrink gives the smallest scenario", "[summary]") {
+    Summary summary = summary_of(failing({{9, {"R7"}}}));
+    summary.bugs[0].findings[0].shrunk = "shrunk.json";
+
+    summary.bugs[0].smallest = R"({"why": "Partly shrunk: fails with R7"})";
+    CHECK_THAT(summary_markdown(summary), Contains("did not finish") && !Contains("mallest"));
+    summary.bugs[0].smallest = R"({"why": "Fully shrunk: fails with R7"})";
+    CHECK_THAT(summary_markdown(summary), Contains("Smallest scenario"));
 }
 
 TEST_CASE("comparison: bugs are new, ongoing or no longer seen", "[summary]") {

@@ -1,7 +1,12 @@
 // Which lines a diff changes, and which lines of code stand for them.
 #include "sim/coverage/changed_lines.h"
 
+#include "tests/contract/rigs.h"
+
 #include <catch2/catch.hpp>
+
+#include <filesystem>
+#include <fstream>
 
 namespace brokersim {
 namespace {
@@ -41,7 +46,8 @@ CodeMap sample_map() {
 }  // namespace
 
 TEST_CASE("changed lines: each side has its own, and the line before a gap", "[sim]") {
-    CHECK(changed_in(diff, DiffSide::after) == ChangedLines{{"broker_core/wal/a.cpp", {11, 32}}});
+    CHECK(changed_in(diff, DiffSide::after) ==
+          ChangedLines{{"broker_core/wal/a.cpp", {11, 13, 32}}});
     CHECK(changed_in(diff, DiffSide::before) == ChangedLines{{"broker_core/wal/a.cpp", {11, 31}}});
     CHECK(changed_in("", DiffSide::after).empty());
 }
@@ -49,13 +55,29 @@ TEST_CASE("changed lines: each side has its own, and the line before a gap", "[s
 TEST_CASE("changed lines: one without code counts only within a function", "[sim]") {
     CodeMap const map = sample_map();
     auto const code_of = [&](std::uint32_t line) {
-        return code_of_changes({{"broker_core/wal/a.cpp", {line}}}, map);
+        return code_of_changes({{"broker_core/wal/a.cpp", {line}}}, map, "").code;
     };
     CHECK(code_of(11) == std::set{&map.front()});
     CHECK(code_of(32) == std::set{&map.back()});
     CHECK(code_of(2).empty());
     CHECK(code_of(20).empty());
-    CHECK(code_of_changes({{"broker_core/wal/b.cpp", {32}}}, map).empty());
+    CHECK(code_of_changes({{"broker_core/wal/b.cpp", {32}}}, map, "").code.empty());
+    CHECK(text_of(code_of_changes({{"broker_core/a.h", {3, 7, 8}}}, map, "").unmeasured) ==
+          "broker_core/a.h:3,7-8");
+}
+
+TEST_CASE("changed lines: those behind the last code of a function count for it", "[sim]") {
+    test::TemporaryFolder const root;
+    std::filesystem::create_directories(root.path() + "/broker_core");
+    std::ofstream{root.path() + "/broker_core/a.cpp"}
+        << "void f() {\n    g();\n    return;\n}\n\nint table = 1;\n";
+    CodeMap const map = parse_code_map("broker_core/a.cpp 2 1 1 100 f\n").value();
+
+    CodeOfChanges const changes =
+        code_of_changes({{"broker_core/a.cpp", {3, 4, 6}}}, map, root.path());
+
+    CHECK(changes.code == std::set{&map.front()});
+    CHECK(text_of(changes.unmeasured) == "broker_core/a.cpp:6");
 }
 
 }  // namespace brokersim

@@ -46,6 +46,16 @@ constexpr const char* scenarios[] = {"base/base-three-brokers.json",
 
 }  // namespace
 
+TEST_CASE("run: a planted bug that the linked broker lacks makes the run void", "[sim]") {
+    Scenario scenario = small_scenario("");
+    scenario.plant = "vote-ignores-the-log";
+
+    RunResult const result = run_once(scenario, 1);
+
+    CHECK(result.verdict == RunVerdict::void_run);
+    CHECK(any_contains(result.void_reasons, "cannot plant"));
+}
+
 TEST_CASE("run: the log says when a datagram is lost because its broker is down", "[sim]") {
     struct LostDatagrams final : TraceSink {
         void line(std::uint64_t, broker::Time, std::string_view text) override {
