@@ -30,7 +30,7 @@ struct LiveWords {
             .add_option("-j,--jobs", command.jobs,
                         "rounds at a time (default: 1, and always with --cluster)")
             ->check(CLI::Range(1, 64));
-        live_app.add_option("--seed", seed, "of the random choices of the first round");
+        live_app.add_option("--seed", seed, "from which the random choices of all rounds derive");
         live_app
             .add_option("--without", command.without,
                         "play without this: the word of something that machines cannot do; "

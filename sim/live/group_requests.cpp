@@ -90,6 +90,42 @@ AdminOutcome delete_group(const BrokerSocket& coordinator, const std::string& gr
                                                 : AdminOutcome::unanswered;
 }
 
+std::optional<std::vector<std::int64_t>> fetch_offsets(const BrokerSocket& coordinator,
+                                                       const std::string& group,
+                                                       const broker::Topics& topics) {
+    constexpr std::int16_t version = 3;
+    protocol::OffsetFetchRequest request{.group = group};
+    request.topics.emplace();
+    for (const broker::TopicConfig& config : topics.topics()) {
+        protocol::PartitionsOfTopic& topic = request.topics->add();
+        topic.name = config.name;
+        for (std::uint32_t i = 0; i < config.partitions; ++i) {
+            topic.partitions.push_back(static_cast<std::int32_t>(i));
+        }
+    }
+    broker::Bytes const body = body_of_answer(coordinator, request, version);
+    auto const answer = protocol::decode_offset_fetch_response(body, version);
+    if (!answer || answer->error != KafkaError::none) {
+        return std::nullopt;
+    }
+    std::vector<std::int64_t> offsets(topics.partitions().size(), -1);
+    for (const protocol::FetchedOffsetsOfTopic& topic : answer->topics) {
+        auto const config =
+            std::ranges::find(topics.topics(), topic.name, &broker::TopicConfig::name);
+        for (const protocol::FetchedOffset& partition : topic.partitions) {
+            auto const index = static_cast<std::uint32_t>(partition.index);
+            if (config == topics.topics().end() || index >= config->partitions ||
+                (partition.error != KafkaError::none &&
+                 partition.error != KafkaError::unknown_topic_or_partition)) {
+                return std::nullopt;
+            }
+            offsets[topics.first_of(*config).value() + index] =
+                std::max<std::int64_t>(partition.offset.value(), -1);
+        }
+    }
+    return offsets;
+}
+
 AdminOutcome set_offsets(const BrokerSocket& coordinator, const std::string& group,
                          const broker::Topics& topics, const std::vector<std::int64_t>& offsets) {
     constexpr std::int16_t version = 3;

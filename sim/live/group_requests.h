@@ -31,6 +31,10 @@ enum class AdminOutcome : std::uint8_t {
 AdminOutcome list_groups(const BrokerSocket& broker);
 AdminOutcome describe_group(const BrokerSocket& coordinator, const std::string& group);
 AdminOutcome delete_group(const BrokerSocket& coordinator, const std::string& group);
+/// The committed offsets by partition id; -1: none. Returns nullopt unless the coordinator tells.
+std::optional<std::vector<std::int64_t>> fetch_offsets(const BrokerSocket& coordinator,
+                                                       const std::string& group,
+                                                       const broker::Topics& topics);
 /// Commits as a client outside the group. offsets: by partition id.
 AdminOutcome set_offsets(const BrokerSocket& coordinator, const std::string& group,
                          const broker::Topics& topics, const std::vector<std::int64_t>& offsets);

@@ -1,6 +1,7 @@
 // Opens and closes clients of librdkafka.
 #include "sim/live/kafka.h"
 
+#include "broker_core/protocol/frame.h"
 #include "reports/history/flat_json.h"
 #include "sim/live/live_error.h"
 
@@ -48,6 +49,21 @@ void on_error(rd_kafka_t* client, int code, const char* reason, void* opaque) {
     if (code != RD_KAFKA_RESP_ERR__ALL_BROKERS_DOWN) {
         static_cast<KafkaReports*>(opaque)->troubled(reason);
     }
+}
+
+rd_kafka_resp_err_t on_response(rd_kafka_t*, int, const char*, std::int32_t, std::int16_t api,
+                                std::int16_t, std::int32_t, std::size_t, std::int64_t,
+                                rd_kafka_resp_err_t error, void* reports) {
+    if (api == static_cast<std::int16_t>(broker::protocol::ApiKey::join_group) &&
+        error == RD_KAFKA_RESP_ERR_NO_ERROR) {
+        static_cast<KafkaReports*>(reports)->join_answered();
+    }
+    return RD_KAFKA_RESP_ERR_NO_ERROR;
+}
+
+rd_kafka_resp_err_t watch_responses(rd_kafka_t* client, const rd_kafka_conf_t*, void* reports,
+                                    char*, std::size_t) {
+    return rd_kafka_interceptor_add_on_response_received(client, "joins", on_response, reports);
 }
 
 void on_rebalance(rd_kafka_t* client, rd_kafka_resp_err_t what,
@@ -98,6 +114,9 @@ KafkaClient connect_kafka(rd_kafka_type_t type, const std::string& brokers, cons
         rd_kafka_conf_set_error_cb(conf, on_error);
         rd_kafka_conf_set_rebalance_cb(conf, on_rebalance);
         rd_kafka_conf_set_opaque(conf, reports);
+        if (type == RD_KAFKA_CONSUMER) {
+            rd_kafka_conf_interceptor_add_on_new(conf, "joins", watch_responses, reports);
+        }
     }
     KafkaClient client{rd_kafka_new(type, conf, why.data(), why.size())};
     if (client == nullptr) {

@@ -40,6 +40,8 @@ public:
     virtual void counted(const ProducerStatistics& statistics) { (void)statistics; }
     /// A connection failed for this reason; the client reconnects by itself.
     virtual void troubled(const char* why) { (void)why; }
+    /// A coordinator has answered a JoinGroup request. Called at once, by a thread of librdkafka.
+    virtual void join_answered() {}
     /// The rebalance callback of a group member, which must change the client's assignment.
     virtual void rebalanced(rd_kafka_resp_err_t what, const rd_kafka_topic_partition_list_t& list) {
         (void)what;

@@ -71,9 +71,7 @@ class Rounds {
 public:
     Rounds(const LiveCommand& command, const Scenario& scenario, Source& source,
            const StopSignal& signal)
-        : command_{command}, scenario_{scenario}, source_{source}, signal_{signal} {
-        first_seed_ = command.seed.value_or(0);
-    }
+        : command_{command}, scenario_{scenario}, source_{source}, signal_{signal} {}
 
     /// The adapted configuration of the first round; other rounds differ in their random choices.
     [[nodiscard]] Adapted first() const { return adapted(seeds().front()); }
@@ -126,11 +124,7 @@ public:
 
 private:
     [[nodiscard]] std::vector<std::uint64_t> seeds() const {
-        std::vector<std::uint64_t> seeds;
-        for (std::uint64_t round = 0; round < command_.rounds; ++round) {
-            seeds.push_back(broker::mix64(first_seed_ + round));
-        }
-        return seeds;
+        return seeds_of(scenario_, command_.seed.value_or(0), command_.rounds);
     }
 
     [[nodiscard]] Adapted adapted(std::uint64_t seed) const {
@@ -320,6 +314,7 @@ private:
         outcome_.acked += static_cast<std::uint64_t>(result.judgement.sums.acked);
         outcome_.asked += result.asked;
         outcome_.never_sent += result.never_sent;
+        outcome_.excused += result.is_excused ? 1U : 0U;
         sums_.add(result.judgement);
         for (const NodeLife& life : result.lives) {
             probes_.add(life.probes);
@@ -364,7 +359,6 @@ private:
     const Scenario& scenario_;
     Source& source_;
     const StopSignal& signal_;
-    std::uint64_t first_seed_ = 0;
     std::atomic<std::size_t> next_ = 0;
     std::atomic<bool> failed_ = false;
     std::mutex mutex_;

@@ -58,6 +58,30 @@ void LiveGroupAdmin::work() {
     });
 }
 
+bool LiveGroupAdmin::read_final_offsets() {
+    for (; groups_read_ < setting_.config.groups.size(); ++groups_read_) {
+        std::uint32_t const group = groups_read_;
+        auto const fetched = groups_.coordinator_of(group)
+                                 ? fetch_offsets(BrokerSocket{groups_.address_of(group)},
+                                                 groups_.name_of(group), setting_.topics)
+                                 : std::nullopt;
+        if (!fetched) {
+            return false;
+        }
+        std::vector<reports::KeyOffset> offsets;
+        for (std::uint32_t partition = 0; partition < fetched->size(); ++partition) {
+            offsets.push_back({setting_.recorder.key(partition), (*fetched)[partition]});
+        }
+        // Nothing else is recorded meanwhile, so the op needs no invocation.
+        auto& names = setting_.recorder.history().names;
+        observations_.of_group(setting_.now_ns(), names.process("admin.end"),
+                               {.kind = reports::OpKind::committed,
+                                .group = names.text(setting_.config.groups[group].name),
+                                .offsets = offsets});
+    }
+    return true;
+}
+
 void LiveGroupAdmin::record(const Call& call, OpType type) {
     bool const commits = call.action == GroupAction::set_offsets;
     if (!commits && call.action != GroupAction::delete_group) {

@@ -29,6 +29,9 @@ public:
     /// Records the requests that have ended, and marks the answered ones effective.
     void work();
     [[nodiscard]] bool is_busy() const { return !calls_.empty(); }
+    /// Records the offsets of the groups that have not told them yet, and returns whether all have.
+    /// Blocks.
+    bool read_final_offsets();
 
 private:
     struct Call {
@@ -45,6 +48,7 @@ private:
     Observations& observations_;
     FaultEngine& faults_;
     std::list<Call> calls_;
+    std::uint32_t groups_read_ = 0;
 };
 
 }  // namespace brokersim

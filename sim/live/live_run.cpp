@@ -201,6 +201,12 @@ private:
             report(settling_.await_groups(logs_));
         }
         settling_.end_members();
+        if (has_recovered_ &&
+            !loop_.wait_for(timeout, [this] { return parts_.group_admin.read_final_offsets(); })) {
+            inconclusive_reasons_.push_back(
+                fmt::format("no coordinator told the offsets of its group within {}{}",
+                            duration_text(timeout), wait_hint));
+        }
         loop_.stop_watching();
         if (!loop_.wait_for(LiveRound::default_timeout,
                             [this] { return parts_.observations.is_current(); })) {
@@ -262,6 +268,7 @@ private:
             collect_probes(round_.scenario, result);
         }
         decide(result, Ending{drained_, balanced, false, false});
+        withhold_pass(round_.scenario.expect, result);
         if (!deleted.empty()) {
             inconclusive_reasons_.push_back(
                 deleted + "; they are lost, unless the cluster's own retention explains it");

@@ -51,6 +51,7 @@ struct MemberReport {
     enum class Kind : std::uint8_t {
         subscribed,     // entries: the partitions of its topics
         joining,        //
+        join_answered,  // the last one before `assigned` has ended the join
         assigned,       // entries: all that it owns now; text: its member id or instance id
         revoked,        // entries: all that it still owns
         fetching,       // it asks for committed offsets
@@ -70,7 +71,7 @@ struct MemberReport {
     std::uint32_t instance = 0;
     std::vector<MemberEntry> entries{};
     std::string text{};
-    std::int64_t generation = -1;  // assigned; -1: unknown
+    std::int64_t generation = -1;  // assigned, committed, recommitted; -1: unknown
 };
 
 /// Message: MemberSettings, MemberOrders or MemberReport.

@@ -32,6 +32,11 @@ void MemberLog::take(const MemberReport& report) {
                 record({OpKind::join, OpType::invoke});
             }
             break;
+        case join_answered:
+            if (is_joining_) {
+                join_answered_ = observations_.reserve(setting_.now_ns());
+            }
+            break;
         case assigned:
         case revoked:
             on_assignment(report);
@@ -64,10 +69,10 @@ void MemberLog::take(const MemberReport& report) {
             record({OpKind::commit, OpType::invoke}, committing_);
             break;
         case committed:
-            end_commit(OpType::ok);
+            end_commit(OpType::ok, report.generation);
             break;
         case recommitted:  // an earlier attempt may still be on its way
-            end_commit(OpType::ok);
+            end_commit(OpType::ok, report.generation);
             record({OpKind::commit, OpType::invoke}, report.entries);
             record({OpKind::commit, OpType::info}, report.entries);
             break;
@@ -122,7 +127,14 @@ void MemberLog::on_assignment(const MemberReport& report) {
             op.member = setting_.recorder.history().names.text(report.text);
         }
         if (std::exchange(is_joining_, false)) {
-            record({.kind = OpKind::join, .generation = op.generation, .member = op.member});
+            observations_.of_group(
+                join_answered_ ? *join_answered_ : observations_.reserve(setting_.now_ns()),
+                process_,
+                {.kind = OpKind::join,
+                 .group = group_,
+                 .generation = op.generation,
+                 .member = op.member});
+            join_answered_.reset();
         }
         has_been_assigned_ = true;
     }
@@ -166,8 +178,10 @@ void MemberLog::on_handled(const MemberEntry& entry) {
             .records = {&read, 1}});
 }
 
-void MemberLog::end_commit(OpType type) {
-    record({OpKind::commit, type}, std::exchange(committing_, {}));
+void MemberLog::end_commit(OpType type, std::int64_t generation) {
+    record(
+        {.kind = OpKind::commit, .type = type, .generation = reports::unless_negative(generation)},
+        std::exchange(committing_, {}));
 }
 
 void MemberLog::record(reports::GroupOp op, const std::vector<MemberEntry>& entries) {

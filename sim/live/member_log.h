@@ -40,7 +40,7 @@ private:
     void begin_at(const std::vector<MemberEntry>& positions);
     void on_polled(const MemberEntry& record);
     void on_handled(const MemberEntry& entry);
-    void end_commit(reports::OpType type);
+    void end_commit(reports::OpType type, std::int64_t generation = -1);
     /// entries: the keys or offsets of the op, as its kind has them.
     void record(reports::GroupOp op, const std::vector<MemberEntry>& entries = {});
     [[nodiscard]] reports::Record record_of(const MemberEntry& entry) const;
@@ -56,6 +56,7 @@ private:
     std::vector<MemberEntry> committing_;      // the offsets of the commit in flight
     std::uint64_t unhandled_ = 0;
     bool is_joining_ = false;
+    std::optional<Observations::Place> join_answered_;  // for the end of the open join
     bool has_been_assigned_ = false;
     bool has_closed_ = false;
 };

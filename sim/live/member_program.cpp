@@ -110,6 +110,26 @@ private:
     std::vector<Name> names_;  // by partition id
 };
 
+/// librdkafka 2.0 shows a member's generation only in the serialised metadata of its group. Returns
+/// -1 if that has an unknown form.
+std::int64_t generation_of(rd_kafka_t* client) {
+    constexpr std::string_view form = "CGMDv2:";
+    std::int32_t generation = -1;
+    if (rd_kafka_consumer_group_metadata_t* const group =
+            rd_kafka_consumer_group_metadata(client)) {
+        void* bytes = nullptr;
+        std::size_t size = 0;
+        rd_kafka_error_destroy(rd_kafka_consumer_group_metadata_write(group, &bytes, &size));
+        std::string_view const text{static_cast<const char*>(bytes), size};
+        if (text.starts_with(form) && size >= form.size() + sizeof generation) {
+            std::memcpy(&generation, text.substr(form.size()).data(), sizeof generation);
+        }
+        rd_kafka_mem_free(nullptr, bytes);
+        rd_kafka_consumer_group_metadata_destroy(group);
+    }
+    return generation;
+}
+
 /// Commits offsets, one request at a time and in the background.
 class Committer {
 public:
@@ -137,14 +157,17 @@ public:
         }
     }
     /// Takes the positions at which the member begins to read as committed.
-    void begin_at(const Positions& positions) {
+    void begin_at(const Positions& positions, std::int64_t generation) {
         wait();
+        generation_ = generation;
         remember(positions);
     }
 
 private:
     void commit(rd_kafka_t* client, const Positions& positions) {
         KafkaList const list = reporter_.list_of(positions);
+        // librdkafka rejoins in the background, and commits in the generation that it has then.
+        bool const was_current = generation_of(client) == generation_;
         Clock::time_point const began = Clock::now();
         rd_kafka_resp_err_t const error =
             Reporter::error_of(rd_kafka_commit(client, list.get(), 0), *list);
@@ -154,8 +177,10 @@ private:
             return;
         }
         remember(positions);
-        reporter_.tell({Clock::now() - began < retry_backoff ? Kind::committed : Kind::recommitted},
-                       positions);
+        Kind const kind =
+            Clock::now() - began < retry_backoff ? Kind::committed : Kind::recommitted;
+        bool const is_current = was_current && generation_of(client) == generation_;
+        reporter_.tell({.kind = kind, .generation = is_current ? generation_ : -1}, positions);
     }
     void remember(const Positions& positions) {
         for (const auto& [partition, offset] : positions) {
@@ -164,29 +189,11 @@ private:
     }
 
     const Reporter& reporter_;
-    Positions stored_;  // belongs to the background thread until wait() returns
+    // These two belong to the background thread until wait() returns.
+    Positions stored_;
+    std::int64_t generation_ = -1;  // of the last assignment
     std::future<void> last_;
 };
-
-/// librdkafka 2.0 shows a member's generation only in the serialised metadata of its group. Returns
-/// -1 if that has an unknown form.
-std::int64_t generation_of(rd_kafka_t* client) {
-    constexpr std::string_view form = "CGMDv2:";
-    std::int32_t generation = -1;
-    if (rd_kafka_consumer_group_metadata_t* const group =
-            rd_kafka_consumer_group_metadata(client)) {
-        void* bytes = nullptr;
-        std::size_t size = 0;
-        rd_kafka_error_destroy(rd_kafka_consumer_group_metadata_write(group, &bytes, &size));
-        std::string_view const text{static_cast<const char*>(bytes), size};
-        if (text.starts_with(form) && size >= form.size() + sizeof generation) {
-            std::memcpy(&generation, text.substr(form.size()).data(), sizeof generation);
-        }
-        rd_kafka_mem_free(nullptr, bytes);
-        rd_kafka_consumer_group_metadata_destroy(group);
-    }
-    return generation;
-}
 
 MessageIdentity identity_of(const rd_kafka_message_t& message) {
     broker::ByteSpan const value{static_cast<const std::byte*>(message.payload), message.len};
@@ -227,6 +234,8 @@ public:
         reporter_.tell({Kind::closed});
         ::_exit(0);
     }
+
+    void join_answered() override { reporter_.tell({Kind::join_answered}); }
 
     void rebalanced(rd_kafka_resp_err_t what,
                     const rd_kafka_topic_partition_list_t& list) override {
@@ -349,11 +358,12 @@ private:
 
     void on_assigned(Positions added) {
         positions_.insert(added.begin(), added.end());
+        std::int64_t const generation = generation_of(client_.get());
         char* const member_id = rd_kafka_memberid(client_.get());
         reporter_.tell(
             {.kind = Kind::assigned,
              .text = instance_id_.empty() && member_id != nullptr ? member_id : instance_id_,
-             .generation = generation_of(client_.get())},
+             .generation = generation},
             positions_);
         rd_kafka_mem_free(nullptr, member_id);
         if (!added.empty()) {
@@ -363,7 +373,7 @@ private:
             offset = offset < 0 ? reset(partition) : offset;
             positions_[partition] = offset;
         }
-        committer_.begin_at(added);
+        committer_.begin_at(added, generation);
         start_fetching(added);
     }
 

@@ -90,15 +90,20 @@ void Observations::happened(const LiveEvent& event) {
     }
 }
 
-void Observations::of_group(std::int64_t time_ns, reports::ProcessId process,
-                            const reports::GroupOp& op) {
-    defer([time_ns, process, copy = op, keys = copy_of(op.keys), offsets = copy_of(op.offsets),
-           records = copy_of(op.records)](reports::History& history) mutable {
+Observations::Place Observations::reserve(std::int64_t time_ns) {
+    defer([](reports::History&) {});
+    return {time_ns, deferred_.size() - 1};
+}
+
+void Observations::of_group(Place place, reports::ProcessId process, const reports::GroupOp& op) {
+    deferred_[place.index] = [place, process, copy = op, keys = copy_of(op.keys),
+                              offsets = copy_of(op.offsets),
+                              records = copy_of(op.records)](reports::History& history) mutable {
         copy.keys = keys;
         copy.offsets = offsets;
         copy.records = records;
-        history.group_op(time_ns, process, copy);
-    });
+        history.group_op(place.time_ns, process, copy);
+    };
 }
 
 void Observations::polled(std::int64_t time_ns, reports::ProcessId process,

@@ -44,7 +44,16 @@ public:
     void sought(std::int64_t time_ns, std::uint32_t client, std::uint32_t partition);
     void happened(const LiveEvent& event);
     /// Record an op of a member or an administrator of a group. They copy its lists.
-    void of_group(std::int64_t time_ns, reports::ProcessId process, const reports::GroupOp& op);
+    void of_group(std::int64_t time_ns, reports::ProcessId process, const reports::GroupOp& op) {
+        of_group(reserve(time_ns), process, op);
+    }
+    /// A place in the history for an op that is known only later. It may stay empty.
+    struct Place {
+        std::int64_t time_ns;
+        std::size_t index;
+    };
+    Place reserve(std::int64_t time_ns);
+    void of_group(Place place, reports::ProcessId process, const reports::GroupOp& op);
     void polled(std::int64_t time_ns, reports::ProcessId process, const reports::PollPart& part);
 
     /// Whether every producer has reported statistics that include all of its deliveries.
