@@ -1,6 +1,29 @@
 # brokersim: a deterministic simulation test harness for a replicated broker.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(brokersim VERSION 0.1.0 LANGUAGES CXX)
+
+set(CMAKE_CXX_STANDARD 23)
+set(CMAKE_CXX_STANDARD_REQUIRED ON)
+set(CMAKE_CXX_EXTENSIONS OFF)
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF)  # there are none, and a scanned source joins no unit
+set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
+set(oldest_GNU 16)
+set(oldest_Clang 22)
+if(CMAKE_CXX_COMPILER_VERSION VERSION_LESS "${oldest_${CMAKE_CXX_COMPILER_ID}}")
+    message(FATAL_ERROR "brokersim needs GCC ${oldest_GNU} or Clang ${oldest_Clang}, or newer, but "
+        "${CMAKE_CXX_COMPILER} has version ${CMAKE_CXX_COMPILER_VERSION}")
+endif()
+
+# Clang takes the standard library of the g++ on the PATH. It would choose the system's, which may
+# be older.
+if(PROJECT_IS_TOP_LEVEL)
+    execute_process(COMMAND g++ -print-libgcc-file-name
+        OUTPUT_VARIABLE libgcc COMMAND_ERROR_IS_FATAL ANY)
+    cmake_path(GET libgcc PARENT_PATH BROKERSIM_GCC_FOLDER)
+    if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
+        string(APPEND CMAKE_CXX_FLAGS " --gcc-install-dir=${BROKERSIM_GCC_FOLDER}")
+    endif()
+endif()
 
 list(APPEND CMAKE_MODULE_PATH /usr/lib/cmake/Catch2)
 
@@ -51,7 +74,6 @@ endif()
 # All dependencies are found here; folders only link them.
 find_package(fmt 9 REQUIRED)
 find_package(nlohmann_json 3.11 REQUIRED)
-find_package(tl-expected REQUIRED)
 find_package(CLI11 2 REQUIRED)
 find_package(SQLite3 3.40 REQUIRED)
 find_path(PCG_INCLUDE_DIR pcg_random.hpp REQUIRED)
@@ -69,7 +91,7 @@ find_library(RDKAFKA_LIBRARY rdkafka)
 # The language level, the warnings and the flags of every target. Programs that use the installed
 # libraries get neither the warnings nor what concerns only this build.
 add_library(brokersim_flags INTERFACE)
-target_compile_features(brokersim_flags INTERFACE cxx_std_20)
+target_compile_features(brokersim_flags INTERFACE cxx_std_23)
 target_include_directories(brokersim_flags INTERFACE
     $<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}> $<INSTALL_INTERFACE:include/brokersim>)
 target_link_libraries(brokersim_flags INTERFACE fmt::fmt)
@@ -100,10 +122,8 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND PROJECT_IS_TOP_LEVEL)
         target_compile_options(brokersim_flags INTERFACE "$<BUILD_INTERFACE:${tuning}>")
     endif()
 elseif(NOT CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
-    # std::stable_sort of libstdc++ 12 uses a deprecated function inside, which clang 19 reports.
     # A precompiled header of pcg names __DATE__, in a seed that nothing here uses.
-    target_compile_options(brokersim_flags INTERFACE
-        $<BUILD_INTERFACE:-Wno-deprecated-declarations> $<BUILD_INTERFACE:-Wno-pch-date-time>)
+    target_compile_options(brokersim_flags INTERFACE $<BUILD_INTERFACE:-Wno-pch-date-time>)
     if(CMAKE_CXX_FLAGS MATCHES "-fsanitize=")
         target_compile_options(brokersim_flags INTERFACE
             "$<BUILD_INTERFACE:-fsanitize-ignorelist=${PROJECT_SOURCE_DIR}/tests/sanitizers.txt>")
@@ -123,16 +143,12 @@ if(BROKERSIM_PROFILE)
     # A run's code is larger than the instruction cache, so cold blocks move out of hot functions.
     add_link_options(-fsplit-machine-functions LINKER:-z,keep-text-section-prefix)
 endif()
-set(CMAKE_CXX_STANDARD 20)
-set(CMAKE_CXX_STANDARD_REQUIRED ON)
-set(CMAKE_CXX_EXTENSIONS OFF)
-set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 
 # Precompiled: external headers that half of all sources include. Sources still include what they
 # use, because `./dev lint --all` reads them without precompiled headers.
-set(BROKERSIM_HEADERS <algorithm> <array> <charconv> <cstdint> <deque> <filesystem> <functional>
-    <map> <memory> <optional> <set> <span> <string> <string_view> <utility> <variant> <vector>
-    <fmt/format.h>)
+set(BROKERSIM_HEADERS <algorithm> <array> <charconv> <cstdint> <deque> <expected> <filesystem>
+    <functional> <map> <memory> <optional> <set> <span> <string> <string_view> <utility> <variant>
+    <vector> <fmt/format.h>)
 # The same for the upper layers of the simulator and their tests: each unit would parse these for
 # five seconds.
 set(BROKERSIM_SIM_HEADERS "\"broker_core/broker/node.h\"" "\"reports/results/results.h\""
@@ -142,6 +158,9 @@ set(BROKERSIM_SIM_HEADERS "\"broker_core/broker/node.h\"" "\"reports/results/res
 function(brokersim_compile_fast target)
     if(CMAKE_CXX_FLAGS MATCHES "-O2" AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
         target_compile_options(${target} PRIVATE -Og)
+        if(CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")  # as at -O2, or no precompiled header fits
+            target_compile_options(${target} PRIVATE -munroll-only-small-loops -mvzeroupper)
+        endif()
         if(CMAKE_CXX_FLAGS MATCHES "-g1")  # line tables would take another sixth
             target_compile_options(${target} PRIVATE -g0)
         endif()

@@ -385,22 +385,22 @@ std::string in_words(const JsonMistake& mistake, std::string_view text) {
                        column + 1, mistake.message, mistake.help.empty() ? "" : ": ", mistake.help);
 }
 
-tl::expected<nlohmann::ordered_json, JsonMistake> parse_json(std::string_view text) {
+std::expected<nlohmann::ordered_json, JsonMistake> parse_json(std::string_view text) {
     if (auto const exceeded = exceeded_limit(text)) {
-        return tl::unexpected(*exceeded);
+        return std::unexpected(*exceeded);
     }
     try {
         auto json = nlohmann::ordered_json::parse(text, nullptr, true, true);
         // The library takes a NUL for the end of the text.
         if (std::size_t const nul = text.find('\0'); nul != text.npos) {
-            return tl::unexpected(nul_at(text, nul));
+            return std::unexpected(nul_at(text, nul));
         }
         return json;
     } catch (const nlohmann::json::parse_error& error) {
         std::size_t const read = std::min<std::size_t>(error.byte, text.size());
-        return tl::unexpected(explain_json(text, read == 0 ? 0 : read - 1, error.what()));
+        return std::unexpected(explain_json(text, read == 0 ? 0 : read - 1, error.what()));
     } catch (const nlohmann::json::exception& error) {
-        return tl::unexpected(JsonMistake{.message = error.what()});
+        return std::unexpected(JsonMistake{.message = error.what()});
     }
 }
 

@@ -2,10 +2,10 @@
 #pragma once
 
 #include <nlohmann/json_fwd.hpp>
-#include <tl/expected.hpp>
 
 #include <cstddef>
 #include <cstdint>
+#include <expected>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -43,7 +43,7 @@ inline constexpr unsigned json_depth_max = 2000;
 inline constexpr std::size_t json_members_max = 20'000;  // of one object
 
 /// Reads one JSON value within these limits; comments are allowed, as people write them.
-tl::expected<nlohmann::ordered_json, JsonMistake> parse_json(std::string_view text);
+std::expected<nlohmann::ordered_json, JsonMistake> parse_json(std::string_view text);
 
 // For sources that do without nlohmann/json.hpp, which takes long to compile.
 using JsonScalar = std::variant<std::monostate, std::string, std::uint64_t, std::int64_t, double>;

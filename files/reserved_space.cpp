@@ -20,7 +20,7 @@ std::size_t room_of(std::size_t size) {
 
 }  // namespace
 
-tl::expected<ReservedSpace, std::string> ReservedSpace::take(
+std::expected<ReservedSpace, std::string> ReservedSpace::take(
     const std::string& folder, const std::vector<std::size_t>& sizes) {
     std::size_t const total =
         std::accumulate(sizes.begin(), sizes.end(), std::size_t{0},
@@ -28,11 +28,11 @@ tl::expected<ReservedSpace, std::string> ReservedSpace::take(
     std::string const path = fmt::format("{}/.brokersim-space-{}.part", folder, getpid());
     int const file = ::open(path.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
     if (file < 0) {
-        return tl::unexpected(std::string{std::strerror(errno)});
+        return std::unexpected(std::string{std::strerror(errno)});
     }
     ReservedSpace taken{path, file, total};
     if (int const error = posix_fallocate(file, 0, static_cast<off_t>(total)); error != 0) {
-        return tl::unexpected(std::string{std::strerror(error)});
+        return std::unexpected(std::string{std::strerror(error)});
     }
     return taken;
 }

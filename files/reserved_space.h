@@ -1,9 +1,8 @@
 // Room on a disk for several files that belong together, so that all of them are written or none.
 #pragma once
 
-#include <tl/expected.hpp>
-
 #include <cstddef>
+#include <expected>
 #include <string>
 #include <vector>
 
@@ -14,8 +13,8 @@ class ReservedSpace {
 public:
     /// Takes the room for files of these sizes in a folder. Errors: why there is none; then nothing
     /// is left there.
-    static tl::expected<ReservedSpace, std::string> take(const std::string& folder,
-                                                         const std::vector<std::size_t>& sizes);
+    static std::expected<ReservedSpace, std::string> take(const std::string& folder,
+                                                          const std::vector<std::size_t>& sizes);
 
     ReservedSpace(ReservedSpace&& other) noexcept;
     ReservedSpace& operator=(ReservedSpace&&) = delete;

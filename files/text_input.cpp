@@ -74,7 +74,7 @@ ReadBytes reader_of(const std::string& path) {
     };
 }
 
-tl::expected<Text, std::string> read_up_to(TextInput& input, std::size_t most) {
+std::expected<Text, std::string> read_up_to(TextInput& input, std::size_t most) {
     Text read;
     auto const block = std::make_unique_for_overwrite<char[]>(block_bytes);
     while (read.text.size() < most) {
@@ -86,16 +86,16 @@ tl::expected<Text, std::string> read_up_to(TextInput& input, std::size_t most) {
         read.text.append(block.get(), static_cast<std::size_t>(input.gcount()));
     }
     if (!input.error().empty()) {
-        return tl::unexpected(input.error());
+        return std::unexpected(input.error());
     }
     read.form = input.form();
     return read;
 }
 
-tl::expected<Text, std::string> read_all(TextInput& input, SizeLimit limit) {
+std::expected<Text, std::string> read_all(TextInput& input, SizeLimit limit) {
     auto read = read_up_to(input, limit.bytes);
     if (read && input.peek() != TextInput::traits_type::eof()) {
-        return tl::unexpected(too_large(limit));
+        return std::unexpected(too_large(limit));
     }
     return read;
 }
@@ -269,41 +269,41 @@ std::string too_large(SizeLimit limit) {
     return fmt::format("it is larger than {} MiB", limit.bytes >> 20U);
 }
 
-tl::expected<Text, std::string> read_text(const std::string& path, SizeLimit limit) {
+std::expected<Text, std::string> read_text(const std::string& path, SizeLimit limit) {
     TextInput input{path};
     input.peek();  // finds the form
     std::size_t const bytes_for_one = input.form().encoding == Encoding::utf8 ? 1 : 4;
     std::error_code is_no_file;
     if (std::filesystem::file_size(path, is_no_file) / bytes_for_one > limit.bytes && !is_no_file) {
-        return tl::unexpected(too_large(limit));
+        return std::unexpected(too_large(limit));
     }
     return read_all(input, limit);
 }
 
-tl::expected<Text, std::string> read_text(std::istream& in, SizeLimit limit) {
+std::expected<Text, std::string> read_text(std::istream& in, SizeLimit limit) {
     TextInput input{in};
     return read_all(input, limit);
 }
 
-tl::expected<Text, std::string> read_text(const std::string& path, std::size_t most) {
+std::expected<Text, std::string> read_text(const std::string& path, std::size_t most) {
     TextInput input{path};
     return read_up_to(input, most);
 }
 
-tl::expected<std::string, std::string> read_bytes(const std::string& path) {
+std::expected<std::string, std::string> read_bytes(const std::string& path) {
     ReadBytes const read = reader_of(path);
     std::string bytes;
     std::vector<char> block(block_bytes);
     for (;;) {
         std::ptrdiff_t const got = read(block.data(), block.size());
         if (got < 0) {
-            return tl::unexpected(reason_of(errno));
+            return std::unexpected(reason_of(errno));
         }
         if (got == 0) {
             return bytes;
         }
         if (bytes.size() >= large_text.bytes) {
-            return tl::unexpected(too_large(large_text));
+            return std::unexpected(too_large(large_text));
         }
         bytes.append(block.data(), static_cast<std::size_t>(got));
     }

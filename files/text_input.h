@@ -8,9 +8,8 @@
 
 #include "files/encoding.h"
 
-#include <tl/expected.hpp>
-
 #include <cstddef>
+#include <expected>
 #include <functional>
 #include <istream>
 #include <memory>
@@ -123,12 +122,12 @@ inline constexpr SizeLimit large_text{std::size_t{1} << 30U};
 std::string too_large(SizeLimit limit);
 
 /// Reads a whole file or stream. Errors: why it cannot be read, without its path.
-tl::expected<Text, std::string> read_text(const std::string& path, SizeLimit limit = large_text);
-tl::expected<Text, std::string> read_text(std::istream& in, SizeLimit limit = large_text);
+std::expected<Text, std::string> read_text(const std::string& path, SizeLimit limit = large_text);
+std::expected<Text, std::string> read_text(std::istream& in, SizeLimit limit = large_text);
 /// Reads the first `most` bytes of a file's text.
-tl::expected<Text, std::string> read_text(const std::string& path, std::size_t most);
+std::expected<Text, std::string> read_text(const std::string& path, std::size_t most);
 
 /// Reads a file that is no text, such as trace.hash, up to the limit large_text.
-tl::expected<std::string, std::string> read_bytes(const std::string& path);
+std::expected<std::string, std::string> read_bytes(const std::string& path);
 
 }  // namespace brokersim

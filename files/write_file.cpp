@@ -22,10 +22,10 @@ namespace {
 
 namespace fs = std::filesystem;
 
-using Written = tl::expected<void, std::string>;
+using Written = std::expected<void, std::string>;
 
-tl::unexpected<std::string> failed(int error) {
-    return tl::unexpected(std::string{std::strerror(error)});
+std::unexpected<std::string> failed(int error) {
+    return std::unexpected(std::string{std::strerror(error)});
 }
 
 /// An open file whose errors at close are not lost.
@@ -99,10 +99,10 @@ Written write_through(const std::string& path, const struct stat& file, std::str
 
 /// Writes into the old file. Its space is reserved first, so that a full disk changes nothing.
 Written overwrite(const std::string& path, std::string_view content) {
-    tl::expected<std::string, std::string> const old = read_bytes(path);
+    std::expected<std::string, std::string> const old = read_bytes(path);
     Output output{path, O_WRONLY};
     if (!old || !output.is_open()) {
-        return old ? failed(errno) : tl::unexpected(old.error());
+        return old ? failed(errno) : std::unexpected(old.error());
     }
     auto const size = [](std::string_view text) { return static_cast<off_t>(text.size()); };
     int const file = output.descriptor();
@@ -118,8 +118,8 @@ Written overwrite(const std::string& path, std::string_view content) {
     if (error != 0) {
         bool const restored = (!touched || (lseek(file, 0, SEEK_SET) == 0 && output.write(*old))) &&
                               ftruncate(file, size(*old)) == 0;
-        return tl::unexpected(std::string{std::strerror(error)} +
-                              (restored ? "" : "; its old content could not be written back"));
+        return std::unexpected(std::string{std::strerror(error)} +
+                               (restored ? "" : "; its old content could not be written back"));
     }
     return output.close() ? Written{} : failed(errno);
 }
@@ -185,10 +185,10 @@ Written replace(const std::string& path, const struct stat* old, std::string_vie
 
 }  // namespace
 
-tl::expected<void, std::string> write_file(const std::string& path, std::string_view content) {
+std::expected<void, std::string> write_file(const std::string& path, std::string_view content) {
     if (path == standard_output) {
         print_bytes(content);
-        return is_output_lost() ? tl::unexpected(std::string{"standard output is lost"})
+        return is_output_lost() ? std::unexpected(std::string{"standard output is lost"})
                                 : Written{};
     }
     struct stat old{};
@@ -209,7 +209,7 @@ tl::expected<void, std::string> write_file(const std::string& path, std::string_
     return old.st_nlink > 1 ? overwrite(target, content) : replace(target, &old, content);
 }
 
-tl::expected<void, std::string> check_writable(const std::string& path) {
+std::expected<void, std::string> check_writable(const std::string& path) {
     if (path == standard_output) {
         return {};
     }
@@ -225,7 +225,7 @@ tl::expected<void, std::string> check_writable(const std::string& path) {
     return good ? Written{} : failed(errno);
 }
 
-tl::expected<void, std::string> check_folder(const std::string& path) {
+std::expected<void, std::string> check_folder(const std::string& path) {
     std::error_code error;
     fs::path there = fs::absolute(path, error).lexically_normal();
     while (!fs::exists(there, error) && there.has_relative_path()) {

@@ -7,8 +7,7 @@
 // files behind standard output and standard error are written to as they are.
 #pragma once
 
-#include <tl/expected.hpp>
-
+#include <expected>
 #include <string>
 #include <string_view>
 
@@ -19,13 +18,13 @@ namespace brokersim {
 inline constexpr std::string_view standard_output = "-";
 
 /// Writes a file, new or old. Errors: why it could not; an old file then has its old content.
-tl::expected<void, std::string> write_file(const std::string& path, std::string_view content);
+std::expected<void, std::string> write_file(const std::string& path, std::string_view content);
 
 /// Whether write_file() can work, as far as names and permissions tell: asked before long work
 /// whose result goes there. Changes nothing. Errors: why it cannot.
-tl::expected<void, std::string> check_writable(const std::string& path);
+std::expected<void, std::string> check_writable(const std::string& path);
 
 /// The same for a folder, which may have to be created.
-tl::expected<void, std::string> check_folder(const std::string& path);
+std::expected<void, std::string> check_folder(const std::string& path);
 
 }  // namespace brokersim

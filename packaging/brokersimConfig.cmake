@@ -2,7 +2,6 @@
 include(CMakeFindDependencyMacro)
 find_dependency(fmt 9)
 find_dependency(nlohmann_json 3.11)
-find_dependency(tl-expected)
 find_dependency(SQLite3 3.40)
 find_dependency(ZLIB)
 include(${CMAKE_CURRENT_LIST_DIR}/brokersimTargets.cmake)

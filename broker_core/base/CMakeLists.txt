@@ -1,5 +1,4 @@
 brokersim_library(broker_base broker::base
     SOURCES append_text.cpp bytes.cpp check.cpp crc32c.cpp packed_rows.cpp paged_list.cpp
-            random.cpp
-    LINK tl::expected)
+            random.cpp)
 target_include_directories(broker_base SYSTEM PUBLIC ${PCG_INCLUDE_DIR})

@@ -1,7 +1,7 @@
 // Result: a value, or the external error that prevented it.
 #pragma once
 
-#include <tl/expected.hpp>
+#include <expected>
 
 namespace broker {
 
@@ -28,10 +28,10 @@ struct Error {
 };
 
 template <class T>
-using Result = tl::expected<T, Error>;
+using Result = std::expected<T, Error>;
 
-inline tl::unexpected<Error> fail(ErrorCode code, const char* where) {
-    return tl::unexpected<Error>{Error{code, where}};
+inline std::unexpected<Error> fail(ErrorCode code, const char* where) {
+    return std::unexpected<Error>{Error{code, where}};
 }
 
 }  // namespace broker

@@ -63,7 +63,7 @@ Result<void> PartitionLifecycle::create(PartitionId partition) {
     }
     if (Result<wal::RecoveryReport> const booted = replicas_.add(partition).boot(); !booted) {
         replicas_.remove(partition);
-        return tl::unexpected{booted.error()};
+        return std::unexpected{booted.error()};
     }
     replicas_.share_memory();
     replicas_.touch(partition);

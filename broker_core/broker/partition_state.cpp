@@ -46,7 +46,7 @@ Result<PartitionState> decode_partition_state(ByteSpan bytes, LogIndex last,
     Result<partition::ProducerState> producers = partition::ProducerState::decode(
         reader.bytes(reader.remaining()), last, state.next, options);
     if (!producers) {
-        return tl::unexpected{producers.error()};
+        return std::unexpected{producers.error()};
     }
     state.producers = std::move(*producers);
     return state;

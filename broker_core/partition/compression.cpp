@@ -13,10 +13,10 @@ namespace {
 
 constexpr std::size_t chunk_bytes = 64 * 1024;
 
-tl::unexpected<Error> damaged() {
+std::unexpected<Error> damaged() {
     return fail(ErrorCode::corrupt, "compression: damaged payload");
 }
-tl::unexpected<Error> too_large() {
+std::unexpected<Error> too_large() {
     return fail(ErrorCode::limit, "compression: decompressed size");
 }
 
@@ -181,7 +181,7 @@ Result<Bytes> decompress_snappy(ByteSpan input, std::size_t size_max_bytes) {
                    [](unsigned char left, std::byte right) { return std::byte{left} == right; });
     if (!is_stream) {
         Result<void> const block = append_snappy_block(result, input, size_max_bytes);
-        return block ? Result<Bytes>{std::move(result)} : tl::unexpected{block.error()};
+        return block ? Result<Bytes>{std::move(result)} : std::unexpected{block.error()};
     }
     ByteReader reader{input.subspan(snappy_stream_header_bytes)};
     while (reader.remaining() > 0) {
@@ -190,7 +190,7 @@ Result<Bytes> decompress_snappy(ByteSpan input, std::size_t size_max_bytes) {
             return damaged();
         }
         if (Result<void> const added = append_snappy_block(result, block, size_max_bytes); !added) {
-            return tl::unexpected{added.error()};
+            return std::unexpected{added.error()};
         }
     }
     return result;

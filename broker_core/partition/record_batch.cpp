@@ -34,28 +34,28 @@ std::size_t stated_size_bytes(ByteSpan batch) {
 /// The checks that apply to every batch, whatever its source.
 BatchResult validate_frame(ByteSpan bytes) {
     if (bytes.size() < batch_header_size_bytes) {
-        return tl::unexpected{BatchFault::truncated};
+        return std::unexpected{BatchFault::truncated};
     }
     RecordBatchView const batch{bytes};
     // A negative length becomes a huge value and is correctly reported as truncated.
     auto const length = static_cast<std::uint32_t>(batch.length_bytes());
     std::size_t const said = std::size_t{length} + batch_length_overhead_bytes;
     if (said > bytes.size() || said < batch_header_size_bytes) {
-        return tl::unexpected{BatchFault::truncated};
+        return std::unexpected{BatchFault::truncated};
     }
     if (said < bytes.size()) {
-        return tl::unexpected{BatchFault::trailing_bytes};
+        return std::unexpected{BatchFault::trailing_bytes};
     }
     if (batch.magic() != magic_v2) {
-        return tl::unexpected{BatchFault::wrong_magic};
+        return std::unexpected{BatchFault::wrong_magic};
     }
     if (batch.crc() != computed_crc(bytes)) {
-        return tl::unexpected{BatchFault::wrong_crc};
+        return std::unexpected{BatchFault::wrong_crc};
     }
     bool const counted =
         batch.records_count() >= 1 && batch.last_offset_delta() == batch.records_count() - 1;
     if (!counted) {
-        return tl::unexpected{BatchFault::wrong_count};
+        return std::unexpected{BatchFault::wrong_count};
     }
     return batch;
 }
@@ -105,28 +105,28 @@ const char* name_of(BatchFault fault) {
 BatchResult validate_produced(ByteSpan bytes, std::size_t size_max_bytes) {
     // Checked before the CRC reads all bytes, so that an oversized batch costs nothing.
     if (bytes.size() > size_max_bytes || stated_size_bytes(bytes) > size_max_bytes) {
-        return tl::unexpected{BatchFault::too_large};
+        return std::unexpected{BatchFault::too_large};
     }
     BatchResult const batch = validate_frame(bytes);
     if (!batch) {
         return batch;
     }
     if ((batch->attributes() & (attribute_control | attribute_transactional)) != 0) {
-        return tl::unexpected{BatchFault::reserved_bits};
+        return std::unexpected{BatchFault::reserved_bits};
     }
     // Without this, "no sequence" (-1) would enter the producer table as a sequence number.
     if (batch->has_producer() &&
         (batch->base_sequence() < Sequence{0} || batch->producer_epoch() < ProducerEpoch{0})) {
-        return tl::unexpected{BatchFault::wrong_producer};
+        return std::unexpected{BatchFault::wrong_producer};
     }
     if (batch->codec() > Codec::zstd) {
-        return tl::unexpected{BatchFault::unknown_codec};
+        return std::unexpected{BatchFault::unknown_codec};
     }
     return batch;
 }
 
-tl::expected<std::int64_t, BatchFault> validate_records(RecordBatchView batch,
-                                                        DecompressionBudget& budget) {
+std::expected<std::int64_t, BatchFault> validate_records(RecordBatchView batch,
+                                                         DecompressionBudget& budget) {
     Bytes plain;
     if (batch.is_compressed()) {
         Decompressor const decompressor = budget.decompressor();
@@ -140,7 +140,7 @@ tl::expected<std::int64_t, BatchFault> validate_records(RecordBatchView batch,
             return batch.max_timestamp_ms();
         }
         if (!decompressed) {
-            return tl::unexpected{BatchFault::wrong_records};
+            return std::unexpected{BatchFault::wrong_records};
         }
         plain = std::move(*decompressed);
     }
@@ -150,7 +150,7 @@ tl::expected<std::int64_t, BatchFault> validate_records(RecordBatchView batch,
         latest_ms = std::max(latest_ms, record.timestamp_ms);
     }
     if (!reader.ok()) {
-        return tl::unexpected{BatchFault::wrong_records};
+        return std::unexpected{BatchFault::wrong_records};
     }
     return latest_ms;
 }
@@ -162,7 +162,7 @@ BatchResult validate_served(ByteSpan bytes, BatchPosition expected) {
     }
     // The CRC does not cover these two fields; the frame in the log protects them.
     if (BatchPosition{batch->base_offset(), batch->leader_epoch()} != expected) {
-        return tl::unexpected{BatchFault::wrong_position};
+        return std::unexpected{BatchFault::wrong_position};
     }
     return batch;
 }

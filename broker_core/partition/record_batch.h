@@ -25,11 +25,10 @@
 #include "broker_core/base/ids.h"
 #include "broker_core/partition/compression.h"
 
-#include <tl/expected.hpp>
-
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <expected>
 #include <optional>
 #include <span>
 
@@ -177,7 +176,7 @@ enum class BatchFault : unsigned char {
 /// A short static name of `fault`, such as "wrong_crc".
 const char* name_of(BatchFault fault);
 
-using BatchResult = tl::expected<RecordBatchView, BatchFault>;
+using BatchResult = std::expected<RecordBatchView, BatchFault>;
 
 /// Checks the records that a producer sent for one partition: exactly one valid batch.
 /// size_max_bytes: limit on the whole batch. It leaves the records to validate_records().
@@ -208,8 +207,8 @@ private:
 /// Reads the records of a produced batch, since a malformed one would stop every consumer. Returns
 /// the maximum timestamp that its header should state. Compressed records are taken on trust if
 /// the budget has no decompressor, or if they take more than validated_max_bytes.
-[[nodiscard]] tl::expected<std::int64_t, BatchFault> validate_records(RecordBatchView batch,
-                                                                      DecompressionBudget& budget);
+[[nodiscard]] std::expected<std::int64_t, BatchFault> validate_records(RecordBatchView batch,
+                                                                       DecompressionBudget& budget);
 
 /// The position of a batch according to the log: stamped into it, and compared whenever it is
 /// served.

@@ -327,7 +327,7 @@ void interpret(const Words& words, DaemonConfig& config) {
     }
     auto const brokers = static_cast<std::uint32_t>(config.brokers.size());
     for (const std::string& topic : words.topics) {
-        tl::expected<TopicConfig, std::string> parsed = parse_topic(topic, brokers);
+        std::expected<TopicConfig, std::string> parsed = parse_topic(topic, brokers);
         if (!parsed) {
             refuse("--topic", parsed.error());
         }

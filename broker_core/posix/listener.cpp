@@ -15,7 +15,7 @@ namespace {
 
 constexpr int backlog = 128;
 
-tl::unexpected<Error> refused() {
+std::unexpected<Error> refused() {
     return errno == EADDRINUSE ? fail(ErrorCode::busy, "network: the address is in use")
                                : fail(ErrorCode::io_error, "network: cannot listen on the address");
 }

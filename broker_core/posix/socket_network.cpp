@@ -88,7 +88,7 @@ Result<std::unique_ptr<SocketNetwork>> SocketNetwork::open(BrokerId self,
     auto const claim = [&network](Port port, const Address& address) -> Result<void> {
         Result<Listener> listener = Listener::bind(address);
         if (!listener) {
-            return tl::unexpected{listener.error()};
+            return std::unexpected{listener.error()};
         }
         network->ports_.push_back(OpenPort{port, std::move(*listener)});
         return {};
@@ -99,7 +99,7 @@ Result<std::unique_ptr<SocketNetwork>> SocketNetwork::open(BrokerId self,
         claimed = claim(Port::brokers, *listening.brokers);
     }
     if (!claimed) {
-        return tl::unexpected{claimed.error()};
+        return std::unexpected{claimed.error()};
     }
     return network;
 }

@@ -55,7 +55,7 @@ bool set(TopicConfig& topic, std::string_view setting) {
 
 }  // namespace
 
-tl::expected<TopicConfig, std::string> parse_topic(std::string_view text, std::uint32_t brokers) {
+std::expected<TopicConfig, std::string> parse_topic(std::string_view text, std::uint32_t brokers) {
     constexpr std::uint32_t partitions_max = 1000;
     TopicConfig topic;
     topic.replication_factor = std::min<std::uint32_t>(brokers, 3);
@@ -73,7 +73,7 @@ tl::expected<TopicConfig, std::string> parse_topic(std::string_view text, std::u
         topic.replication_factor = static_cast<std::uint32_t>(replicas.value_or(1));
     }
     if (!sound) {
-        return tl::unexpected{fmt::format(
+        return std::unexpected{fmt::format(
             "'{}' is not NAME[:PARTITIONS[:REPLICAS[:SETTING=VALUE]..]], with 1 to 1000 partitions "
             "and at most one replica per broker",
             text)};
@@ -81,7 +81,7 @@ tl::expected<TopicConfig, std::string> parse_topic(std::string_view text, std::u
     while (!rest.empty()) {
         std::string_view const setting = next_word(rest);
         if (!set(topic, setting)) {
-            return tl::unexpected{
+            return std::unexpected{
                 fmt::format("'{}' is none of {}=NUMBER (at most the replicas), {}=NUMBER, "
                             "{}=NUMBER (-1: no limit)",
                             setting, min_insync, retention_bytes, retention_ms)};

@@ -3,8 +3,7 @@
 
 #include "broker_core/broker/topics.h"
 
-#include <tl/expected.hpp>
-
+#include <expected>
 #include <string>
 #include <string_view>
 
@@ -13,7 +12,7 @@ namespace broker::posix {
 /// brokers: of the cluster. Without numbers a topic has one partition, and one replica per broker,
 /// at most three. The settings have Kafka's names and units: min.insync.replicas, retention.bytes,
 /// retention.ms. The error says what is allowed.
-tl::expected<TopicConfig, std::string> parse_topic(std::string_view text, std::uint32_t brokers);
+std::expected<TopicConfig, std::string> parse_topic(std::string_view text, std::uint32_t brokers);
 
 /// The same topic in these words, with all its numbers. Retention is rounded up to milliseconds.
 std::string topic_text(const TopicConfig& topic);

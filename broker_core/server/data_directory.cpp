@@ -31,7 +31,7 @@ public:
             .and_then([this] { return check_flags(); })
             .and_then([this] { return check_partitions(); })
             .and_then([this] { return store(); })
-            .map([this] { return manifest_; });
+            .transform([this] { return manifest_; });
     }
 
 private:
@@ -92,7 +92,7 @@ private:
                 manifest_.tokens = {{config_.id, take_number<std::uint64_t>(rest, hexadecimal)}};
             }
         }
-        return add_legacy_lists().map([this] { presume_held(); });
+        return add_legacy_lists().transform([this] { presume_held(); });
     }
 
     Result<void> add_legacy_lists() {
@@ -210,7 +210,7 @@ private:
 
     Result<void> refuse(const Error& error) {
         log_.say("did not start: {}: {}", error.where, config_.directory);
-        return tl::unexpected{error};
+        return std::unexpected{error};
     }
 
     const ServerConfig& config_;

@@ -62,7 +62,7 @@ Result<void> read_legacy_list(Disk& disk, const LegacyList& list, Manifest& mani
     Result<Bytes> const content = disk.read_all(list.name);
     if (!content) {
         return content.error().code == ErrorCode::not_found ? Result<void>{}
-                                                            : tl::unexpected{content.error()};
+                                                            : std::unexpected{content.error()};
     }
     std::string understood;
     for (std::string_view lines = as_text(*content); !lines.empty();) {
@@ -111,7 +111,7 @@ Result<Manifest> decode_legacy_label(std::string_view text) {
 Result<bool> read_legacy_lists(Disk& disk, Manifest& manifest) {
     for (const LegacyList& list : legacy_lists) {
         if (Result<void> const read = read_legacy_list(disk, list, manifest); !read) {
-            return tl::unexpected{read.error()};
+            return std::unexpected{read.error()};
         }
     }
     return manifest.held.empty() && !disk.list_with_prefix(held_marker).empty();

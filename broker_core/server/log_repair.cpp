@@ -75,7 +75,7 @@ public:
         if (Result<wal::Reading> found = read_up_to(SegmentId{UINT64_MAX})) {
             is_whole = raise_term(*found).and_then([&] { return uncover(*found); });
         }
-        return is_whole.and_then([this](bool) { return keep_dropped_segments(); }).map([&] {
+        return is_whole.and_then([this](bool) { return keep_dropped_segments(); }).transform([&] {
             return AcceptedLoss{partition_, find_damage(files_.disk(), identity_, partition_),
                                 *is_whole};
         });
@@ -128,7 +128,7 @@ private:
         // the restored segments as stale.
         state = HardState{std::max(found.proven_term(), state.term), identity_.node,
                           found.segment_floor >= state.term ? found.segment_floor : state.floor};
-        return write_state(found.slot).map([this] {
+        return write_state(found.slot).transform([this] {
             log_.say("{}: term and vote were out of date. It goes on with the term of its log",
                      label_);
         });
@@ -177,7 +177,7 @@ private:
         // The hard state comes first, because it must not name a removed segment.
         return write_state(hidden->slot)
             .and_then([&] { return remove_segments_after(hidden->last_segment); })
-            .map([&] { return hidden->is_whole; });
+            .transform([&] { return hidden->is_whole; });
     }
 
     /// A start that finds damage continues the sound part in a new segment, which hides the files
@@ -238,7 +238,7 @@ Result<std::vector<AcceptedLoss>> repair_logs(const ServerConfig& config, const 
     for (const ForcedLeader& order : config.repairs.forced_leaders) {
         LogRepair repair{config, manifest.identity, order.partition, files, log};
         if (Result<void> const repaired = repair.before_forcing(order.term); !repaired) {
-            return tl::unexpected{repaired.error()};
+            return std::unexpected{repaired.error()};
         }
     }
     std::vector<AcceptedLoss> losses;
@@ -249,7 +249,7 @@ Result<std::vector<AcceptedLoss>> repair_logs(const ServerConfig& config, const 
         Result<AcceptedLoss> const loss =
             LogRepair{config, manifest.identity, info.id, files, log}.before_accepting_loss();
         if (!loss) {
-            return tl::unexpected{loss.error()};
+            return std::unexpected{loss.error()};
         }
         losses.push_back(*loss);
     }

@@ -118,8 +118,8 @@ struct Refusal {
 /// Opens the data directory, makes the repairs that the flags order, and reads the logs. Blocks
 /// meanwhile. The server then completes the recovery in its steps. A refusal is in the log already;
 /// it may come after the logs of other partitions were rewritten, and their retention applied.
-tl::expected<std::unique_ptr<Server>, Refusal> start_server(const ServerConfig& config,
-                                                            const Machine& machine);
+std::expected<std::unique_ptr<Server>, Refusal> start_server(const ServerConfig& config,
+                                                             const Machine& machine);
 
 /// The partitions that were formed with a replica on this broker; at least 1.
 std::uint64_t partitions_formed(const Topics& topics, BrokerId broker);

@@ -30,13 +30,13 @@ std::uint64_t partitions_formed(const Topics& topics, BrokerId broker) {
     return std::max<std::uint64_t>(static_cast<std::uint64_t>(formed), 1);
 }
 
-tl::expected<std::unique_ptr<Server>, Refusal> start_server(const ServerConfig& config,
-                                                            const Machine& machine) {
+std::expected<std::unique_ptr<Server>, Refusal> start_server(const ServerConfig& config,
+                                                             const Machine& machine) {
     BlockingDisk files{machine.disk, machine.queue};
     machine.disk.keep_reserve({});  // what an earlier start has left, for a changed manifest
     Result<Manifest> manifest = open_directory(config, files, machine.log);
     if (!manifest) {
-        return tl::unexpected{
+        return std::unexpected{
             Refusal{manifest.error(), manifest.error().code == ErrorCode::corrupt}};
     }
     std::uint64_t const partitions = std::max<std::uint64_t>(
@@ -46,12 +46,12 @@ tl::expected<std::unique_ptr<Server>, Refusal> start_server(const ServerConfig& 
     Result<std::vector<AcceptedLoss>> losses = repair_logs(config, *manifest, files, machine.log);
     if (!losses) {
         machine.log.say("did not start: {}: {}", losses.error().where, config.directory);
-        return tl::unexpected{Refusal{losses.error(), false}};
+        return std::unexpected{Refusal{losses.error(), false}};
     }
     auto server =
         std::make_unique<Server>(config, machine, std::move(*manifest), std::move(*losses));
     if (Result<void> const booted = server->boot(); !booted) {
-        return tl::unexpected{Refusal{booted.error(), true, server->node().probes()}};
+        return std::unexpected{Refusal{booted.error(), true, server->node().probes()}};
     }
     return server;
 }

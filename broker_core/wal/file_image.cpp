@@ -56,7 +56,7 @@ Result<FileImage> read_written(Disk& disk, const std::string& name) {
         }
         ++lost;
         if (part.error().code != ErrorCode::io_error || lost > lost_sectors_max) {
-            return tl::unexpected{part.error()};
+            return std::unexpected{part.error()};
         }
         std::uint64_t const next = (at / sector_bytes + 1) * sector_bytes;
         image.bytes.resize(next);

@@ -306,7 +306,7 @@ Result<RecoveredLog> recover_log(const std::vector<SegmentScan>& segments,
     log.report.base = base.index;
     Result<Chain> const chain = chain_of(segments, identity, partition, base, log.stale);
     if (!chain) {
-        return tl::unexpected{chain.error()};
+        return std::unexpected{chain.error()};
     }
     const SyncedEnd& synced = slot.synced;
     if ((chain->empty() ? SegmentId{} : chain->back()->id) < synced.segment) {

@@ -16,8 +16,7 @@
 #include "reports/history/equal_payloads.h"
 #include "reports/history/history.h"
 
-#include <tl/expected.hpp>
-
+#include <expected>
 #include <iosfwd>
 #include <string>
 #include <string_view>
@@ -40,19 +39,19 @@ struct ReadError {
 /// Reads a whole history. file: its name in error texts. Unknown keys are ignored. Validates every
 /// rule of the format, so judge() never rejects the result as malformed. Never throws because of
 /// the content; any bytes give a history or an error.
-[[nodiscard]] tl::expected<History, ReadError> read_history(std::istream& in,
-                                                            std::string_view file);
+[[nodiscard]] std::expected<History, ReadError> read_history(std::istream& in,
+                                                             std::string_view file);
 /// Like the above, but accepts a truncated file, such as a killed recorder leaves, and returns the
 /// ops that it has. `cut` receives a description of the truncation, or is empty if there is none.
 /// Also applies tie_loose_sends().
-[[nodiscard]] tl::expected<History, ReadError> read_history(TextInput& in, std::string_view file,
-                                                            std::string& cut);
+[[nodiscard]] std::expected<History, ReadError> read_history(TextInput& in, std::string_view file,
+                                                             std::string& cut);
 
 /// Like the above, but also accepts repeated payloads, and renames them with tell_apart().
-[[nodiscard]] tl::expected<History, ReadError> read_any_history(TextInput& in,
-                                                                std::string_view file,
-                                                                EqualPayloads& equal,
-                                                                std::string& cut);
+[[nodiscard]] std::expected<History, ReadError> read_any_history(TextInput& in,
+                                                                 std::string_view file,
+                                                                 EqualPayloads& equal,
+                                                                 std::string& cut);
 
 /// Writes a history: read_history(write_history(h)) has the same ops, and equal histories give
 /// equal bytes, whatever ids their names have.

@@ -22,7 +22,7 @@ Choice optional_choice(const Json& parent, const JsonKey& name) {
 
 }  // namespace
 
-tl::expected<History, ReadError> HistoryReader::read(TextInput& in, FastPath fast_path) {
+std::expected<History, ReadError> HistoryReader::read(TextInput& in, FastPath fast_path) {
     TextLines lines{in};
     while (true) {
         if (has_header_ && fast_path == FastPath::on) {
@@ -44,13 +44,13 @@ tl::expected<History, ReadError> HistoryReader::read(TextInput& in, FastPath fas
                              "(`jq -c '.[]'` makes lines)");
         }
         if (auto error = read_line(line, lines.is_last() ? Place::last_line : Place::inside)) {
-            return tl::unexpected{*error};
+            return std::unexpected{*error};
         }
     }
     if (in.is_cut() && cut_.empty()) {
         cut_ = fmt::format("{}: {}", file_, in.error());
     } else if (!in.error().empty() && !in.is_cut()) {
-        return tl::unexpected{
+        return std::unexpected{
             ReadError{ReadError::Kind::malformed, fmt::format("{}: {}", file_, in.error())}};
     }
     if (!has_header_) {
@@ -61,7 +61,7 @@ tl::expected<History, ReadError> HistoryReader::read(TextInput& in, FastPath fas
     bool const too_few =
         ops_promised_ != absent && static_cast<std::size_t>(ops_promised_) > lines_of_ops_.size();
     if (too_few && !cut_.empty()) {
-        return tl::unexpected{ReadError{
+        return std::unexpected{ReadError{
             ReadError::Kind::malformed,
             fmt::format("{}, and the header names {} ops, of which {} are there; to judge these, "
                         "remove \"ops\" from the first line",
@@ -80,7 +80,7 @@ tl::expected<History, ReadError> HistoryReader::read(TextInput& in, FastPath fas
                                 history_.header.recorder != "brokersim";
     if (std::string const changed = may_be_changed ? changed_payload(history_) : "";
         !changed.empty()) {
-        return tl::unexpected{ReadError{
+        return std::unexpected{ReadError{
             ReadError::Kind::malformed,
             fmt::format(
                 "{}: {}: most likely the recorder changed the text, not the cluster. Write "
@@ -101,9 +101,9 @@ tl::expected<History, ReadError> HistoryReader::read(TextInput& in, FastPath fas
     return std::move(history_);
 }
 
-tl::unexpected<ReadError> HistoryReader::malformed(std::uint32_t line,
-                                                   std::string_view what) const {
-    return tl::unexpected{
+std::unexpected<ReadError> HistoryReader::malformed(std::uint32_t line,
+                                                    std::string_view what) const {
+    return std::unexpected{
         ReadError{ReadError::Kind::malformed, fmt::format("{}:{}: {}", file_, line, what)}};
 }
 
@@ -130,7 +130,7 @@ std::optional<ReadError> HistoryReader::read_line(std::string_view line, Place p
             read_op(json);
         }
     } catch (const LineError& error) {
-        return malformed(line_, error.text).value();
+        return malformed(line_, error.text).error();
     }
     if (transactional_) {
         return ReadError{
@@ -397,26 +397,26 @@ void HistoryReader::read_drain(const Json& json, std::string_view f) {
                                                           : DrainSource::client});
 }
 
-tl::expected<History, ReadError> read_history(std::istream& in, std::string_view file) {
+std::expected<History, ReadError> read_history(std::istream& in, std::string_view file) {
     TextInput text{in};
     HistoryReader reader{file};
     auto history = reader.read(text);
     if (history && !reader.cut().empty()) {
-        return tl::unexpected{ReadError{ReadError::Kind::malformed, reader.cut()}};
+        return std::unexpected{ReadError{ReadError::Kind::malformed, reader.cut()}};
     }
     return history;
 }
 
-tl::expected<History, ReadError> read_history(TextInput& in, std::string_view file,
-                                              std::string& cut) {
+std::expected<History, ReadError> read_history(TextInput& in, std::string_view file,
+                                               std::string& cut) {
     HistoryReader reader{file, HistoryReader::Sends::tied};
     auto history = reader.read(in);
     cut = reader.cut();
     return history;
 }
 
-tl::expected<History, ReadError> read_any_history(TextInput& in, std::string_view file,
-                                                  EqualPayloads& equal, std::string& cut) {
+std::expected<History, ReadError> read_any_history(TextInput& in, std::string_view file,
+                                                   EqualPayloads& equal, std::string& cut) {
     HistoryReader reader{file, HistoryReader::Sends::tied, &equal};
     auto history = reader.read(in);
     cut = reader.cut();

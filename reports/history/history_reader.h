@@ -45,12 +45,12 @@ public:
 
     /// `off` parses every line with the general reader. Tests check that the results are equal.
     enum class FastPath : std::uint8_t { on, off };
-    tl::expected<History, ReadError> read(TextInput& in, FastPath fast_path = FastPath::on);
+    std::expected<History, ReadError> read(TextInput& in, FastPath fast_path = FastPath::on);
     /// A message about the missing end of the file; empty if the file is complete.
     [[nodiscard]] const std::string& cut() const { return cut_; }
 
 private:
-    tl::unexpected<ReadError> malformed(std::uint32_t line, std::string_view what) const;
+    std::unexpected<ReadError> malformed(std::uint32_t line, std::string_view what) const;
     enum class Place : std::uint8_t { inside, last_line };
     std::optional<ReadError> read_line(std::string_view line, Place place);
     /// Refuses the line, unless it is the last one and only cut off.

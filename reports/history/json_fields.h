@@ -39,8 +39,7 @@ template <class... Args>
     return found == nullptr || found->is_null() ? nullptr : found;
 }
 
-[[nodiscard, gnu::always_inline]] inline const Json& required(const Json& object,
-                                                              const JsonKey& name) {
+[[nodiscard, gnu::always_inline]] inline const Json& required(const Json& object, JsonKey name) {
     const Json* found = object.find(name);
     if (found == nullptr) {
         refuse_member(name.text, "is missing");
@@ -104,7 +103,7 @@ inline const Json& list(const Json& json, const JsonKey& name) {
     return json;
 }
 
-inline const Json& object(const Json& json, const JsonKey& name) {
+inline const Json& object(const Json& json, JsonKey name) {
     if (!json.is_object()) {
         refuse_member(name.text, "must be an object");
     }

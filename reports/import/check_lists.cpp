@@ -18,16 +18,16 @@ namespace brokersim::reports::lists {
 namespace {
 
 using broker::append_text;
-using Outcome = tl::expected<ListVerdict, Question>;
+using Outcome = std::expected<ListVerdict, Question>;
 
 /// The readings that fit a list, or the misfit that came furthest.
-tl::expected<std::vector<List>, Question> readings_of(const std::vector<Parsed>& all,
-                                                      const ListArgument& list, Side side) {
+std::expected<std::vector<List>, Question> readings_of(const std::vector<Parsed>& all,
+                                                       const ListArgument& list, Side side) {
     std::vector<List> lists;
     Misfit furthest;
     for (const auto& [format, table, source] : all) {
         auto reading =
-            table ? reading_of(*table, format, list.columns, side) : tl::unexpected{table.error()};
+            table ? reading_of(*table, format, list.columns, side) : std::unexpected{table.error()};
         if (reading) {
             reading->is_named |= list.format.name == "lines";
             lists.push_back({std::move(*reading), &*table});
@@ -40,7 +40,7 @@ tl::expected<std::vector<List>, Question> readings_of(const std::vector<Parsed>&
         }
     }
     if (lists.empty()) {
-        return tl::unexpected{Question{.text = furthest.text, .asks_formats = true}};
+        return std::unexpected{Question{.text = furthest.text, .asks_formats = true}};
     }
     return lists;
 }
@@ -57,8 +57,8 @@ std::vector<std::size_t> hashes_of(const List& list) {
 }
 
 /// The messages of the first readings that have the most of them in common.
-tl::expected<Lists, Question> matching(const std::vector<List>& sent,
-                                       const std::vector<List>& received) {
+std::expected<Lists, Question> matching(const std::vector<List>& sent,
+                                        const std::vector<List>& received) {
     std::pair best{&sent.front(), &received.front()};
     std::size_t most = 0;
     for (std::size_t i = 0; i < sent.size() * received.size() && sent.size() + received.size() > 2;
@@ -162,10 +162,12 @@ std::string list_report(const ListCheck& check, const ListVerdict& verdict) {
                        : "");
 }
 
-tl::expected<std::string, std::string> text_of(const std::string& path) {
-    auto text = (path == "-" ? read_text(std::cin) : read_text(path)).map(&Text::text);
+std::expected<std::string, std::string> text_of(const std::string& path) {
+    auto text = (path == "-" ? read_text(std::cin) : read_text(path)).transform([](Text read) {
+        return std::move(read.text);
+    });
     if (text && std::ranges::count(*text, '\n') > std::ptrdiff_t{list_lines_max}) {
-        return tl::unexpected{fmt::format("it has more than {} lines", list_lines_max)};
+        return std::unexpected{fmt::format("it has more than {} lines", list_lines_max)};
     }
     return text;
 }
@@ -203,14 +205,14 @@ int check_files(const ListCheck& check, CheckOutput output, std::ostream& out, s
 
 }  // namespace
 
-tl::expected<ListVerdict, Question> check_texts(const ListCheck& check, std::string_view sent,
-                                                std::string_view received) {
+std::expected<ListVerdict, Question> check_texts(const ListCheck& check, std::string_view sent,
+                                                 std::string_view received) {
     std::array const parsed{parse_list(sent, check.sent), parse_list(received, check.received)};
     auto const first = readings_of(parsed[0], check.sent, Side::sent);
     auto const second = first ? readings_of(parsed[1], check.received, Side::received) : first;
-    auto lists = second ? matching(*first, *second) : tl::unexpected{second.error()};
+    auto lists = second ? matching(*first, *second) : std::unexpected{second.error()};
     Outcome outcome =
-        lists ? judge_lists(std::move(*lists), check.known) : tl::unexpected{lists.error()};
+        lists ? judge_lists(std::move(*lists), check.known) : std::unexpected{lists.error()};
     if (!outcome) {
         outcome.error().text += choices_text(check, outcome.error(), sent, received);
     }

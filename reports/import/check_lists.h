@@ -37,8 +37,8 @@ struct ListVerdict {
 };
 
 /// Throws std::logic_error if the judge finds a bug in itself.
-[[nodiscard]] tl::expected<ListVerdict, Question> judge_lists(Lists lists,
-                                                              const Assumptions& known);
+[[nodiscard]] std::expected<ListVerdict, Question> judge_lists(Lists lists,
+                                                               const Assumptions& known);
 
 struct ListCheck {
     ListArgument sent;
@@ -47,9 +47,9 @@ struct ListCheck {
 };
 
 /// Judges the texts of both lists. The paths only appear in the commands that a question prints.
-[[nodiscard]] tl::expected<ListVerdict, Question> check_texts(const ListCheck& check,
-                                                              std::string_view sent,
-                                                              std::string_view received);
+[[nodiscard]] std::expected<ListVerdict, Question> check_texts(const ListCheck& check,
+                                                               std::string_view sent,
+                                                               std::string_view received);
 
 /// Judges the files as run_check() judges a history, with the same exit codes and JSON.
 [[nodiscard]] int run_list_check(const ListCheck& check, CheckOutput output, std::ostream& out,

@@ -93,7 +93,7 @@ bool ColumnsOption::is_heading(const Row& cells, std::size_t row) const {
            (row == 0 || known > 1);
 }
 
-tl::expected<ColumnsOption, std::string> parse_columns(std::string_view text) {
+std::expected<ColumnsOption, std::string> parse_columns(std::string_view text) {
     ColumnsOption option;
     bool is_valid = true;
     for (std::string_view const item : text.empty() ? Row{} : split_line(text, ",")) {
@@ -110,7 +110,7 @@ tl::expected<ColumnsOption, std::string> parse_columns(std::string_view text) {
     }
     if (!is_valid || (!text.empty() &&
                       std::ranges::count(option.columns, Role::value, &ColumnRole::role) != 1)) {
-        return tl::unexpected{
+        return std::unexpected{
             cited(text) +
             ": name each column value, topic, partition, offset, answer or -, and "
             "value exactly once; or write ROLE:NAME for all that matter"};

@@ -31,7 +31,7 @@ struct ColumnsOption {
     [[nodiscard]] bool is_heading(const Row& cells, std::size_t row) const;
 };
 /// Reads "partition,offset,value", "value,-,answer=done=saved" and "value:order,answer:state=done".
-[[nodiscard]] tl::expected<ColumnsOption, std::string> parse_columns(std::string_view text);
+[[nodiscard]] std::expected<ColumnsOption, std::string> parse_columns(std::string_view text);
 
 /// How a list is read: a format, and a role for each column.
 struct Reading {

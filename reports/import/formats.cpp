@@ -92,7 +92,7 @@ Parsed parse_as(std::string_view text, const FormatOption& format, const FormatR
     auto other = is_framed ? without_frame(text) : format.is_counted ? expand_counts(text) : "";
     auto source = std::make_unique<std::string>(other ? std::move(*other) : "");
     auto table = other ? row.read(is_framed || format.is_counted ? *source : text, layout)
-                       : tl::unexpected{other.error()};
+                       : std::unexpected{other.error()};
     for (std::size_t i = 0; table && format.is_quoted && i < table->columns.size(); ++i) {
         for (std::string_view& cell : table->columns[i].cells) {
             cell = trimmed(decode_string(*table, cell));
@@ -129,7 +129,7 @@ FormatOption recognised(std::string_view text, const ColumnsOption& columns) {
 
 }  // namespace
 
-tl::expected<FormatOption, std::string> parse_format(std::string_view text) {
+std::expected<FormatOption, std::string> parse_format(std::string_view text) {
     auto const take = [&](std::string_view prefix) {
         bool const is_there = text.substr(0, text.find(':')) == prefix;
         text.remove_prefix(is_there ? std::min(prefix.size() + 1, text.size()) : 0);
@@ -142,14 +142,14 @@ tl::expected<FormatOption, std::string> parse_format(std::string_view text) {
     if (option.name == "tsv" || option.argument == "\\t") {
         option.argument = "\t";
     } else if (!option.name.empty() && row == format_rows.end()) {
-        return tl::unexpected{
+        return std::unexpected{
             fmt::format("{} is none of these formats:\n{}", cited(option.name), formats_help())};
     }
     if (row != format_rows.end() &&
         (option.argument.empty()
              ? row->argument.starts_with(':')
              : row->argument.empty() || (row->name == "csv" && option.argument.size() > 1))) {
-        return tl::unexpected{fmt::format("write {}{}", row->name, row->argument)};
+        return std::unexpected{fmt::format("write {}{}", row->name, row->argument)};
     }
     return option;
 }

@@ -13,7 +13,7 @@ struct FormatOption {
     bool is_counted = false;    // the list is the output of `uniq -c` on lines of this format
     bool is_quoted = false;     // quotes of any kind around a cell are stripped
 };
-[[nodiscard]] tl::expected<FormatOption, std::string> parse_format(std::string_view text);
+[[nodiscard]] std::expected<FormatOption, std::string> parse_format(std::string_view text);
 /// One line for each format.
 [[nodiscard]] std::string formats_help();
 

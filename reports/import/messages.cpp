@@ -43,7 +43,7 @@ OrMisfit<void> fill(List& list, Side side, Lists& lists) {
     const Reading& reading = list.reading;
     auto const offsets = offsets_of(table, reading);
     if (!offsets) {
-        return tl::unexpected{offsets.error()};
+        return std::unexpected{offsets.error()};
     }
     std::vector<Answer> const answers = read_answers(table, reading, *offsets);
     list.has_offsets = reading.has(Role::offset);
@@ -202,13 +202,13 @@ void share_topics(Lists& lists) {
 
 }  // namespace
 
-tl::expected<Lists, Question> read_messages(List sent, List received) {
+std::expected<Lists, Question> read_messages(List sent, List received) {
     Lists lists{.sent = std::move(sent), .received = std::move(received)};
     lists.topics.intern("");
     for (Side const side : {Side::sent, Side::received}) {
         if (auto const filled = fill(side == Side::sent ? lists.sent : lists.received, side, lists);
             !filled) {
-            return tl::unexpected{Question{
+            return std::unexpected{Question{
                 fmt::format("line {} of the {} list: {}", filled.error().line,
                             side == Side::sent ? "first" : "second", filled.error().text)}};
         }

@@ -62,6 +62,6 @@ struct Question {
 
 /// Fills the messages of two lists that have a reading and a table. If one list lacks a message's
 /// topic or partition, copies it from the other list.
-[[nodiscard]] tl::expected<Lists, Question> read_messages(List sent, List received);
+[[nodiscard]] std::expected<Lists, Question> read_messages(List sent, List received);
 
 }  // namespace brokersim::reports::lists

@@ -103,7 +103,7 @@ OrMisfit<Table> read_regex(std::string_view text, const Layout& layout) {
 OrMisfit<Table> read_kcat(std::string_view text, const Layout& layout) {
     auto const patterns = kcat_patterns(layout.argument);
     if (!patterns) {
-        return tl::unexpected{patterns.error()};
+        return std::unexpected{patterns.error()};
     }
     Pattern const head{patterns->front()};
     Pattern const tail{patterns->back()};

@@ -14,8 +14,8 @@ Pattern::Pattern(std::string_view regex)
               return bytes;
           }()} {}
 
-tl::unexpected<Misfit> misfit(std::uint32_t line, std::string text) {
-    return tl::unexpected{Misfit{line, std::move(text)}};
+std::unexpected<Misfit> misfit(std::uint32_t line, std::string text) {
+    return std::unexpected{Misfit{line, std::move(text)}};
 }
 
 std::string_view trimmed(std::string_view text) {

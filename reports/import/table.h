@@ -1,9 +1,8 @@
 // The table that a format's reader produces from a list, and an iterator over the list's lines.
 #pragma once
 
-#include <tl/expected.hpp>
-
 #include <cstdint>
+#include <expected>
 #include <functional>
 #include <memory>
 #include <memory_resource>
@@ -23,8 +22,8 @@ struct Misfit {
     std::string text;
 };
 template <class T>
-using OrMisfit = tl::expected<T, Misfit>;
-[[nodiscard]] tl::unexpected<Misfit> misfit(std::uint32_t line, std::string text);
+using OrMisfit = std::expected<T, Misfit>;
+[[nodiscard]] std::unexpected<Misfit> misfit(std::uint32_t line, std::string text);
 
 [[nodiscard]] std::string_view trimmed(std::string_view text);
 [[nodiscard]] bool is_digits(std::string_view text);

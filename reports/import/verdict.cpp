@@ -189,14 +189,14 @@ private:
 
 }  // namespace
 
-tl::expected<ListVerdict, Question> judge_lists(Lists lists, const Assumptions& known) {
+std::expected<ListVerdict, Question> judge_lists(Lists lists, const Assumptions& known) {
     if (known.is_read_committed && lists.received.reading.format == "dump-log") {
         // A log keeps aborted records, and hides them from consumers.
         std::erase_if(lists.received.messages,
                       [](auto& one) { return one.answer == Answer::aborted; });
     }
     if (auto question = question_before(lists, known)) {
-        return tl::unexpected{std::move(*question)};
+        return std::unexpected{std::move(*question)};
     }
     std::vector<const Message*> const read = by_value(lists.received, lists.names);
     ListVerdict result{
@@ -227,7 +227,7 @@ tl::expected<ListVerdict, Question> judge_lists(Lists lists, const Assumptions& 
                         : is_conclusive              ? Verdict::pass
                                                      : Verdict::inconclusive;
     if (auto doubt = question_after(lists, result, known, aborted)) {
-        return tl::unexpected{std::move(*doubt)};
+        return std::unexpected{std::move(*doubt)};
     }
     return result;
 }

@@ -101,10 +101,10 @@ bool Findings::has_anomaly() const {
     return std::ranges::any_of(anomaly_codes, [&](Code code) { return found.count(code) > 0; });
 }
 
-tl::expected<Judgement, JudgeError> judge_packed(const History& history) {
+std::expected<Judgement, JudgeError> judge_packed(const History& history) {
     Tables tables{history};
     if (auto flaw = tables.build()) {
-        return tl::unexpected{
+        return std::unexpected{
             JudgeError{JudgeError::Kind::malformed, flaw->op, std::move(flaw->text)}};
     }
     Findings findings{history.names};
@@ -120,7 +120,7 @@ tl::expected<Judgement, JudgeError> judge_packed(const History& history) {
     }
     Sums sums;
     if (auto imbalance = account(tables, sums)) {
-        return tl::unexpected{
+        return std::unexpected{
             JudgeError{JudgeError::Kind::broken_accounting, none, std::move(*imbalance)}};
     }
     Judgement judgement = conclude(std::move(findings), sums);
@@ -131,8 +131,8 @@ tl::expected<Judgement, JudgeError> judge_packed(const History& history) {
     return judgement;
 }
 
-tl::expected<Judgement, JudgeError> judge(const History& history) {
-    tl::expected<Judgement, JudgeError> judgement = judge_packed(history);
+std::expected<Judgement, JudgeError> judge(const History& history) {
+    std::expected<Judgement, JudgeError> judgement = judge_packed(history);
     if (judgement) {
         judgement->unpack();
     }

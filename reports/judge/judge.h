@@ -135,9 +135,8 @@
 #include "reports/history/pairing.h"
 #include "reports/judge/finding.h"
 
-#include <tl/expected.hpp>
-
 #include <cstdint>
+#include <expected>
 #include <string>
 
 namespace brokersim::reports {
@@ -155,9 +154,9 @@ struct JudgeError {
 
 /// Judges a complete history. The result depends only on the history: equal histories give equal
 /// bytes, and the numbering of ids does not matter.
-[[nodiscard]] tl::expected<Judgement, JudgeError> judge(const History& history);
+[[nodiscard]] std::expected<Judgement, JudgeError> judge(const History& history);
 
 /// Like judge(), but packs the findings (Judgement::packed), for histories with millions of them.
-[[nodiscard]] tl::expected<Judgement, JudgeError> judge_packed(const History& history);
+[[nodiscard]] std::expected<Judgement, JudgeError> judge_packed(const History& history);
 
 }  // namespace brokersim::reports

@@ -151,20 +151,20 @@ std::string to_json(const Repro& repro) {
     return object.dump(1, ' ', false, Json::error_handler_t::replace) + "\n";
 }
 
-tl::expected<Repro, std::string> parse_repro(std::string_view json) {
+std::expected<Repro, std::string> parse_repro(std::string_view json) {
     auto const read = parse_json(json);
     if (!read) {
-        return tl::unexpected(in_words(read.error(), json));
+        return std::unexpected(in_words(read.error(), json));
     }
     const Json& object = *read;
     if (!object.is_object()) {
-        return tl::unexpected(std::string{"1:1: a bundle is a JSON object"});
+        return std::unexpected(std::string{"1:1: a bundle is a JSON object"});
     }
     int version = 0;
     Fields fields{object};
     fields.take("v", version);
     if (fields.error().empty() && version != format_version) {
-        return tl::unexpected(
+        return std::unexpected(
             fmt::format(" this build does not know version {} of the format", version));
     }
     Repro repro;
@@ -217,7 +217,7 @@ tl::expected<Repro, std::string> parse_repro(std::string_view json) {
         repro.scenario_json = scenario->dump(2);
     }
     if (!fields.error().empty()) {
-        return tl::unexpected(fields.error());
+        return std::unexpected(fields.error());
     }
     return repro;
 }

@@ -11,9 +11,8 @@
 // content: they are quoted when written and checked when read.
 #pragma once
 
-#include <tl/expected.hpp>
-
 #include <cstdint>
+#include <expected>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -68,7 +67,7 @@ std::string without_workload_key(std::string_view scenario_json, const std::stri
 std::string to_json(const Repro& repro);
 /// Parses repro.json; comments are allowed. Fails on another version of the format, too. An error
 /// text is meant to follow "FILE:", as in "3:5: a comma is missing".
-tl::expected<Repro, std::string> parse_repro(std::string_view json);
+std::expected<Repro, std::string> parse_repro(std::string_view json);
 
 /// One row of trace.hash.
 struct EventMark {

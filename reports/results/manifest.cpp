@@ -79,16 +79,16 @@ std::string to_json(const Manifest& manifest) {
     return object.dump(1, ' ', false, Json::error_handler_t::replace) + "\n";
 }
 
-tl::expected<Manifest, std::string> parse_manifest(std::string_view json) {
+std::expected<Manifest, std::string> parse_manifest(std::string_view json) {
     auto const read = parse_json(json);
     if (!read) {
-        return tl::unexpected(in_words(read.error(), json));
+        return std::unexpected(in_words(read.error(), json));
     }
     try {
         const Json& object = *read;
         Manifest manifest;
         if (object.at("v").get<int>() != 1) {
-            return tl::unexpected(
+            return std::unexpected(
                 std::string{"this build does not know the version of the format"});
         }
         manifest.campaign_seed = from_hex(object.at("campaign_seed").get<std::string>());
@@ -133,11 +133,11 @@ tl::expected<Manifest, std::string> parse_manifest(std::string_view json) {
         }
         if (manifest.shards == 0 || manifest.shard >= manifest.shards ||
             manifest.scenarios.empty()) {
-            return tl::unexpected(std::string{"an invalid shard, or no scenario"});
+            return std::unexpected(std::string{"an invalid shard, or no scenario"});
         }
         return manifest;
     } catch (const Json::exception& error) {
-        return tl::unexpected(std::string{error.what()});
+        return std::unexpected(std::string{error.what()});
     }
 }
 

@@ -1,9 +1,8 @@
 // The manifest of a campaign: its seed, shard, build and scenarios, and their JSON form.
 #pragma once
 
-#include <tl/expected.hpp>
-
 #include <cstdint>
+#include <expected>
 #include <optional>
 #include <set>
 #include <string>
@@ -76,6 +75,6 @@ struct Manifest {
 /// Hashes of the scenarios that must not pass.
 std::set<std::string> canary_hashes(const Manifest& manifest);
 std::string to_json(const Manifest& manifest);
-tl::expected<Manifest, std::string> parse_manifest(std::string_view json);
+std::expected<Manifest, std::string> parse_manifest(std::string_view json);
 
 }  // namespace brokersim::reports

@@ -66,19 +66,20 @@ PreviousCampaign read_campaign(const Json& json) {
 
 }  // namespace
 
-tl::expected<PreviousCampaign, std::string> parse_previous_campaign(std::string_view summary_json) {
+std::expected<PreviousCampaign, std::string> parse_previous_campaign(
+    std::string_view summary_json) {
     auto const json = parse_json(summary_json);
     if (!json) {
-        return tl::unexpected(in_words(json.error(), summary_json));
+        return std::unexpected(in_words(json.error(), summary_json));
     }
     if (json->contains("campaign_seed") && json->contains("findings") && !json->contains("began")) {
-        return tl::unexpected(
+        return std::unexpected(
             std::string{"an older brokersim wrote it; `merge` of its folder writes it anew"});
     }
     try {
         return read_campaign(*json);
     } catch (const Json::exception&) {
-        return tl::unexpected(std::string{"it is not the summary.json of a campaign"});
+        return std::unexpected(std::string{"it is not the summary.json of a campaign"});
     }
 }
 

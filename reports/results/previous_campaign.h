@@ -4,15 +4,14 @@
 #include "reports/results/comparison.h"
 #include "reports/results/manifest.h"
 
-#include <tl/expected.hpp>
-
+#include <expected>
 #include <string>
 #include <string_view>
 
 namespace brokersim::reports {
 
 /// The error says what is wrong with the text.
-tl::expected<PreviousCampaign, std::string> parse_previous_campaign(std::string_view summary_json);
+std::expected<PreviousCampaign, std::string> parse_previous_campaign(std::string_view summary_json);
 
 /// PreviousCampaign::identity of the campaign with this manifest.
 std::string identity_of(const Manifest& manifest);

@@ -21,7 +21,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-tl::expected<reports::PreviousCampaign, std::string> read_previous(
+std::expected<reports::PreviousCampaign, std::string> read_previous(
     const reports::Manifest& manifest) {
     std::error_code ignored;
     std::string const path = fs::is_directory(manifest.previous, ignored)
@@ -29,14 +29,14 @@ tl::expected<reports::PreviousCampaign, std::string> read_previous(
                                  : manifest.previous;
     auto const read = read_text(path);
     if (!read) {
-        return tl::unexpected(fmt::format("{}: {}", path, read.error()));
+        return std::unexpected(fmt::format("{}: {}", path, read.error()));
     }
     auto previous = reports::parse_previous_campaign(read->text);
     if (!previous) {
-        return tl::unexpected(fmt::format("{}: {}", path, previous.error()));
+        return std::unexpected(fmt::format("{}: {}", path, previous.error()));
     }
     if (previous->identity == reports::identity_of(manifest)) {
-        return tl::unexpected(fmt::format("{} is of this same campaign", path));
+        return std::unexpected(fmt::format("{} is of this same campaign", path));
     }
     return previous;
 }

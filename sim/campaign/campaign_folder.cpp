@@ -46,18 +46,18 @@ std::string shard_name(const reports::Manifest& manifest) {
     return fmt::format("shard-{:02}-of-{:02}", manifest.shard + 1, manifest.shards);
 }
 
-tl::expected<reports::Manifest, ExitCode> read_manifest(const std::string& folder) {
+std::expected<reports::Manifest, ExitCode> read_manifest(const std::string& folder) {
     auto const read = read_text((files::path{folder} / "manifest.json").string());
     if (!read) {
         say(fmt::format("brokersim: {} is not a campaign: manifest.json: {}\n", folder,
                         read.error()));
-        return tl::unexpected(ExitCode::usage);
+        return std::unexpected(ExitCode::usage);
     }
     auto const json = parse_json(read->text);
     if (!json) {
         say(fmt::format("brokersim: {}/manifest.json:{}\n", folder,
                         in_words(json.error(), read->text)));
-        return tl::unexpected(ExitCode::cannot_judge);
+        return std::unexpected(ExitCode::cannot_judge);
     }
     auto manifest = reports::parse_manifest(json->dump());
     if (!manifest) {
@@ -65,18 +65,18 @@ tl::expected<reports::Manifest, ExitCode> read_manifest(const std::string& folde
         const std::string& why = manifest.error();
         std::size_t const begin = why.starts_with('[') ? why.find("] ") + 2 : 0;
         say(fmt::format("brokersim: {}/manifest.json: {}\n", folder, why.substr(begin)));
-        return tl::unexpected(ExitCode::cannot_judge);
+        return std::unexpected(ExitCode::cannot_judge);
     }
     return *manifest;
 }
 
-tl::expected<bool, std::string> create_manifest(const std::string& folder,
-                                                const reports::Manifest& manifest) {
+std::expected<bool, std::string> create_manifest(const std::string& folder,
+                                                 const reports::Manifest& manifest) {
     std::string const path = (files::path{folder} / "manifest.json").string();
     std::string const beside = fmt::format("{}.{:x}", path, wall_clock_ns() ^ getpid());
     auto written = write_file(beside, reports::to_json(manifest));
     if (!written) {
-        return tl::unexpected(written.error());
+        return std::unexpected(written.error());
     }
     // link() publishes the complete file atomically, and never replaces an existing one.
     bool const linked = ::link(beside.c_str(), path.c_str()) == 0;
@@ -86,7 +86,7 @@ tl::expected<bool, std::string> create_manifest(const std::string& folder,
     if (!linked && !is_there) {  // the file system may lack hard links, so write directly
         written = write_file(path, reports::to_json(manifest));
     }
-    return written ? tl::expected<bool, std::string>{!is_there} : tl::unexpected(written.error());
+    return written ? std::expected<bool, std::string>{!is_there} : std::unexpected(written.error());
 }
 
 std::vector<std::uint32_t> begun_shards(const std::string& folder) {

@@ -7,9 +7,8 @@
 #include "sim/campaign/chunk_order.h"
 #include "sim/process/exit_code.h"
 
-#include <tl/expected.hpp>
-
 #include <cstdint>
+#include <expected>
 #include <string>
 #include <vector>
 
@@ -19,12 +18,12 @@ namespace brokersim {
 std::string shard_name(const reports::Manifest& manifest);
 
 /// Reads `folder`/manifest.json; prints what is wrong with it.
-tl::expected<reports::Manifest, ExitCode> read_manifest(const std::string& folder);
+std::expected<reports::Manifest, ExitCode> read_manifest(const std::string& folder);
 
 /// Creates `folder`/manifest.json unless another part of the campaign did so first, and returns
 /// whether this call did. Errors: why it could not.
-tl::expected<bool, std::string> create_manifest(const std::string& folder,
-                                                const reports::Manifest& manifest);
+std::expected<bool, std::string> create_manifest(const std::string& folder,
+                                                 const reports::Manifest& manifest);
 
 /// The indexes (from 0, ascending) of the shards that have results in `folder`.
 std::vector<std::uint32_t> begun_shards(const std::string& folder);

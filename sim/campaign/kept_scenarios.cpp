@@ -38,15 +38,15 @@ std::vector<std::string> attachments_of(const std::string& path) {
 
 }  // namespace
 
-tl::expected<void, std::string> keep_scenarios(const std::string& folder,
-                                               const reports::Manifest& manifest) {
-    std::map<std::string, tl::expected<std::string, std::string>> contents;  // by path
+std::expected<void, std::string> keep_scenarios(const std::string& folder,
+                                                const reports::Manifest& manifest) {
+    std::map<std::string, std::expected<std::string, std::string>> contents;  // by path
     for (const reports::CampaignScenario& scenario : manifest.scenarios) {
         SourceTree const source = load_source(scenario.path);
         if (!source.root || std::ranges::any_of(source.files, [](const SourceFile& file) {
                 return file.text.empty();
             })) {
-            return tl::unexpected(scenario.path + ": it can no longer be read");
+            return std::unexpected(scenario.path + ": it can no longer be read");
         }
         for (const SourceFile& file : source.files) {
             // The copy refers to the scenarios that it extends by path, because a library name
@@ -64,9 +64,9 @@ tl::expected<void, std::string> keep_scenarios(const std::string& folder,
         std::error_code error;
         std::filesystem::create_directories(copy.parent_path(), error);
         auto const written =
-            content ? write_file(copy.string(), *content) : tl::unexpected(content.error());
+            content ? write_file(copy.string(), *content) : std::unexpected(content.error());
         if (!written) {
-            return tl::unexpected(fmt::format("{}: {}", copy.string(), written.error()));
+            return std::unexpected(fmt::format("{}: {}", copy.string(), written.error()));
         }
     }
     return {};

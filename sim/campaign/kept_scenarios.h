@@ -4,16 +4,15 @@
 
 #include "reports/results/results.h"
 
-#include <tl/expected.hpp>
-
+#include <expected>
 #include <string>
 
 namespace brokersim {
 
 /// Copies the files of every scenario, with those that they extend or name, to the campaign's
 /// folder. Errors: which file cannot be written, and why.
-tl::expected<void, std::string> keep_scenarios(const std::string& folder,
-                                               const reports::Manifest& manifest);
+std::expected<void, std::string> keep_scenarios(const std::string& folder,
+                                                const reports::Manifest& manifest);
 
 /// The kept copy of a scenario; the path itself if there is none, as in campaigns of older builds.
 std::string kept_path(const std::string& folder, const reports::Manifest& manifest,

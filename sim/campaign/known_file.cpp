@@ -226,7 +226,7 @@ private:
 
 }  // namespace
 
-tl::expected<std::vector<reports::KnownFinding>, ExitCode> read_known(const std::string& path) {
+std::expected<std::vector<reports::KnownFinding>, ExitCode> read_known(const std::string& path) {
     std::error_code error;
     if (path.empty() && !std::filesystem::exists(usual_path, error)) {
         return std::vector<reports::KnownFinding>{};
@@ -235,11 +235,11 @@ tl::expected<std::vector<reports::KnownFinding>, ExitCode> read_known(const std:
     auto read = read_text(from, SizeLimit{max_document_bytes});
     if (!read) {
         say(fmt::format("brokersim: {} cannot be read: {}\n", from, read.error()));
-        return tl::unexpected(ExitCode::usage);
+        return std::unexpected(ExitCode::usage);
     }
     auto known = KnownReader{from, std::move(read->text)}.read();
     if (!known) {
-        return tl::unexpected(ExitCode::usage);
+        return std::unexpected(ExitCode::usage);
     }
     return std::move(*known);
 }

@@ -5,8 +5,7 @@
 #include "reports/results/results.h"
 #include "sim/process/exit_code.h"
 
-#include <tl/expected.hpp>
-
+#include <expected>
 #include <string>
 #include <vector>
 
@@ -14,7 +13,7 @@ namespace brokersim {
 
 /// Reads a file of known findings; with an empty path, the project's file, if it exists. Prints
 /// every mistake in it, including impossible signatures and invalid dates.
-tl::expected<std::vector<reports::KnownFinding>, ExitCode> read_known(const std::string& path);
+std::expected<std::vector<reports::KnownFinding>, ExitCode> read_known(const std::string& path);
 
 /// The path of the campaign's known findings. If the campaign named a file that is gone, prints
 /// that and returns "". If it named none and the working directory has none, returns the file in

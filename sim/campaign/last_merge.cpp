@@ -35,14 +35,14 @@ bool was_merged(const std::string& folder) {
     return fs::exists(fs::path{folder} / last_merge_file, ignored);
 }
 
-tl::expected<MergeInputs, std::string> inputs_of_reports(const std::string& folder) {
+std::expected<MergeInputs, std::string> inputs_of_reports(const std::string& folder) {
     if (!was_merged(folder)) {
         return MergeInputs{{folder}, ""};
     }
     std::string const path = (fs::path{folder} / last_merge_file).string();
     auto const read = read_text(path);
     if (!read) {
-        return tl::unexpected(fmt::format("{}: {}", path, read.error()));
+        return std::unexpected(fmt::format("{}: {}", path, read.error()));
     }
     MergeInputs inputs;
     try {
@@ -55,17 +55,17 @@ tl::expected<MergeInputs, std::string> inputs_of_reports(const std::string& fold
         inputs.folders.clear();
     }
     if (inputs.folders.empty()) {
-        return tl::unexpected(fmt::format("{} is damaged; `merge` writes it again", path));
+        return std::unexpected(fmt::format("{} is damaged; `merge` writes it again", path));
     }
     std::error_code ignored;
     if (!inputs.known.empty() && !fs::is_regular_file(inputs.known, ignored)) {
-        return tl::unexpected(
+        return std::unexpected(
             fmt::format("the known findings of the merge are no longer in {}", inputs.known));
     }
     for (std::string& part : inputs.folders) {
         part = part == "." ? folder : fs::proximate(fs::path{folder} / part, ignored).string();
         if (!fs::is_directory(part, ignored)) {
-            return tl::unexpected(fmt::format(
+            return std::unexpected(fmt::format(
                 "the reports in {} include the results of {}, which is gone", folder, part));
         }
     }

@@ -3,8 +3,7 @@
 // The result files of that folder may be only some of these inputs, or none of them.
 #pragma once
 
-#include <tl/expected.hpp>
-
+#include <expected>
 #include <string>
 #include <vector>
 
@@ -27,6 +26,6 @@ bool was_merged(const std::string& folder);
 
 /// The inputs of the reports in `folder`: the folder itself, unless a merge wrote them.
 /// Errors: the file is damaged, or an input is gone.
-tl::expected<MergeInputs, std::string> inputs_of_reports(const std::string& folder);
+std::expected<MergeInputs, std::string> inputs_of_reports(const std::string& folder);
 
 }  // namespace brokersim

@@ -144,17 +144,17 @@ bool fits(const std::string& folder, const reports::Manifest& manifest,
 
 }  // namespace
 
-tl::expected<MergedParts, ExitCode> read_parts(const MergeInputs& inputs) {
+std::expected<MergedParts, ExitCode> read_parts(const MergeInputs& inputs) {
     MergedParts parts;
     std::vector<reports::Manifest> distinct;  // one manifest per set of built planted bugs
     JointPlan joint;
     for (const std::string& folder : inputs.folders) {
         auto const read = read_manifest(folder);
         if (!read) {
-            return tl::unexpected(read.error());
+            return std::unexpected(read.error());
         }
         if (!fits(folder, *read, distinct)) {
-            return tl::unexpected(ExitCode::usage);
+            return std::unexpected(ExitCode::usage);
         }
         if (std::ranges::none_of(distinct, [&](const reports::Manifest& other) {
                 return std::ranges::equal(other.scenarios, read->scenarios, is_same_scenario);
@@ -166,7 +166,7 @@ tl::expected<MergedParts, ExitCode> read_parts(const MergeInputs& inputs) {
         }
         joint.add(folder, *read);
         if (!add_results(folder, parts.results)) {
-            return tl::unexpected(ExitCode::environment);
+            return std::unexpected(ExitCode::environment);
         }
     }
     parts.manifest = distinct.front();
@@ -174,7 +174,7 @@ tl::expected<MergedParts, ExitCode> read_parts(const MergeInputs& inputs) {
     parts.options.known_path = inputs.known.empty() ? known_path_of(parts.manifest) : inputs.known;
     auto known = read_known(parts.options.known_path);
     if (!known) {
-        return tl::unexpected(known.error());
+        return std::unexpected(known.error());
     }
     if (!inputs.previous.empty()) {
         parts.manifest.previous = inputs.previous;

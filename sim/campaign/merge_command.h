@@ -4,8 +4,7 @@
 #include "sim/campaign/last_merge.h"
 #include "sim/campaign/publish.h"
 
-#include <tl/expected.hpp>
-
+#include <expected>
 #include <string>
 
 namespace brokersim {
@@ -16,7 +15,7 @@ struct MergedParts {
     PublishOptions options;
 };
 /// Reads the folders and the known findings; prints what is wrong with them.
-tl::expected<MergedParts, ExitCode> read_parts(const MergeInputs& inputs);
+std::expected<MergedParts, ExitCode> read_parts(const MergeInputs& inputs);
 
 struct MergeCommand {
     MergeInputs inputs;

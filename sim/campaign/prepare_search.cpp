@@ -24,19 +24,19 @@ std::string obstacle_to_search(const reports::Manifest& manifest) {
                : "";
 }
 
-tl::expected<SearchInputs, std::string> find_search() {
+std::expected<SearchInputs, std::string> find_search() {
     std::string const executable = search_executable();
     if (executable.empty()) {
-        return tl::unexpected(std::string{search_is_missing});
+        return std::unexpected(std::string{search_is_missing});
     }
-    return code_map_of(executable).map([&](CodeMap map) {
+    return code_map_of(executable).transform([&](CodeMap map) {
         return SearchInputs{executable, std::move(map)};
     });
 }
 
-tl::expected<ChangedLines, std::string> find_changes(const std::string& commit) {
+std::expected<ChangedLines, std::string> find_changes(const std::string& commit) {
     if (!installed_files().empty() || shared_files().empty()) {
-        return tl::unexpected(std::string{"this program is not in a checkout of its sources"});
+        return std::unexpected(std::string{"this program is not in a checkout of its sources"});
     }
     return changed_since(commit, shared_files());
 }

@@ -71,10 +71,10 @@ std::optional<std::uint32_t> number_in(const char* variable, const Read& read) {
     return variable == nullptr ? std::nullopt : number_of(read(variable));
 }
 
-tl::expected<Shard, std::string> checked(const Shard& shard) {
+std::expected<Shard, std::string> checked(const Shard& shard) {
     if (shard.index >= shard.count || shard.count > shards_max) {
-        return tl::unexpected(fmt::format("{} sets part {} of {}, counted from 0", shard.rule,
-                                          shard.index, shard.count));
+        return std::unexpected(fmt::format("{} sets part {} of {}, counted from 0", shard.rule,
+                                           shard.index, shard.count));
     }
     return shard;
 }
@@ -89,9 +89,9 @@ Shard whole(const Numbering& one, std::uint32_t index, std::string_view missing)
 }
 
 /// The shard that this scheduler's variables assign; nothing if they are not set.
-std::optional<tl::expected<Shard, std::string>> numbered_by(const Numbering& one,
-                                                            const ShardWords& words,
-                                                            const Read& read) {
+std::optional<std::expected<Shard, std::string>> numbered_by(const Numbering& one,
+                                                             const ShardWords& words,
+                                                             const Read& read) {
     auto const index = number_in(one.index, read);
     std::uint32_t const first = number_in(one.first_in, read).value_or(one.first);
     std::uint32_t const step = number_in(one.step, read).value_or(1);
@@ -106,7 +106,7 @@ std::optional<tl::expected<Shard, std::string>> numbered_by(const Numbering& one
     bool const other_count =
         one.first_in != nullptr && told && words.count.value_or(*told) != *told;
     if (has_gaps || other_count) {
-        return tl::unexpected(fmt::format(
+        return std::unexpected(fmt::format(
             "{} is {}, one of {} tasks{}: which part that is cannot be known; name it with --shard "
             "I/N",
             one.index, *index, *told,
@@ -129,7 +129,7 @@ std::optional<tl::expected<Shard, std::string>> numbered_by(const Numbering& one
 
 }  // namespace
 
-tl::expected<Shard, std::string> find_shard(const ShardWords& words, const Read& read) {
+std::expected<Shard, std::string> find_shard(const ShardWords& words, const Read& read) {
     if (!words.shard.empty()) {
         std::size_t const slash = words.shard.find('/');
         auto const index = number_of(words.shard.substr(0, slash));
@@ -138,14 +138,14 @@ tl::expected<Shard, std::string> find_shard(const ShardWords& words, const Read&
         std::uint32_t const first_is_one = index.value_or(0);
         std::uint32_t const shards = count.value_or(0);
         if (first_is_one == 0 || first_is_one > shards || shards > shards_max) {
-            return tl::unexpected(
+            return std::unexpected(
                 fmt::format("\"{}\" is not I/N with 1 <= I <= N, as 3/16", words.shard));
         }
         return Shard{first_is_one - 1, shards, "--shard", ""};
     }
     if (words.index) {
         return words.count ? checked(Shard{*words.index, *words.count, "--shard-index", ""})
-                           : tl::unexpected(std::string{"--shard-index needs --shard-count"});
+                           : std::unexpected(std::string{"--shard-index needs --shard-count"});
     }
     if (words.count == std::uint32_t{1}) {
         return Shard{0, 1, "--shard-count", ""};
@@ -156,15 +156,15 @@ tl::expected<Shard, std::string> find_shard(const ShardWords& words, const Read&
         }
     }
     if (words.count) {
-        return tl::unexpected(
+        return std::unexpected(
             std::string{"--shard-count needs --shard-index: no known job scheduler sets the part"});
     }
     return Shard{};
 }
 
-tl::expected<void, std::string> confirm_shard(const Shard& shard, const Read& read) {
+std::expected<void, std::string> confirm_shard(const Shard& shard, const Read& read) {
     std::string const path = shard.rule == bazel_index ? read("TEST_SHARD_STATUS_FILE") : "";
-    return path.empty() ? tl::expected<void, std::string>{} : write_file(path, "");
+    return path.empty() ? std::expected<void, std::string>{} : write_file(path, "");
 }
 
 }  // namespace brokersim

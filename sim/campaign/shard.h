@@ -2,9 +2,8 @@
 // job scheduler.
 #pragma once
 
-#include <tl/expected.hpp>
-
 #include <cstdint>
+#include <expected>
 #include <functional>
 #include <optional>
 #include <string>
@@ -33,12 +32,12 @@ struct ShardWords {
 
 /// Determines this process's shard. read: returns the value of an environment variable, empty if it
 /// is unset. Errors: a message for the user.
-tl::expected<Shard, std::string> find_shard(const ShardWords& words,
-                                            const std::function<std::string(const char*)>& read);
+std::expected<Shard, std::string> find_shard(const ShardWords& words,
+                                             const std::function<std::string(const char*)>& read);
 
 /// Tells Bazel that this program runs only its part, by creating the file that Bazel names. Errors:
 /// why it could not.
-tl::expected<void, std::string> confirm_shard(const Shard& shard,
-                                              const std::function<std::string(const char*)>& read);
+std::expected<void, std::string> confirm_shard(const Shard& shard,
+                                               const std::function<std::string(const char*)>& read);
 
 }  // namespace brokersim

@@ -83,18 +83,18 @@ std::string loss_of(const Json& part) {
                   : "";
 }
 
-tl::expected<Json, std::string> read_part(const std::string& path) {
+std::expected<Json, std::string> read_part(const std::string& path) {
     auto const read = read_text(path);
     if (!read) {
-        return tl::unexpected(fmt::format("{}: {}", path, read.error()));
+        return std::unexpected(fmt::format("{}: {}", path, read.error()));
     }
     auto const part = parse_json(read->text);
     if (!part) {
-        return tl::unexpected(fmt::format("{}:{}", path, in_words(part.error(), read->text)));
+        return std::unexpected(fmt::format("{}:{}", path, in_words(part.error(), read->text)));
     }
     for (const char* const key : status_keys) {
         if (!part->is_object() || !part->contains(key)) {
-            return tl::unexpected(fmt::format("{}:1:1: \"{}\" is missing", path, key));
+            return std::unexpected(fmt::format("{}:1:1: \"{}\" is missing", path, key));
         }
     }
     return *part;
@@ -304,7 +304,7 @@ std::optional<StatusTexts> published_status(const std::string& folder) {
 
 }  // namespace
 
-tl::expected<StatusTexts, std::string> read_status(const std::string& folder, bool& absent) {
+std::expected<StatusTexts, std::string> read_status(const std::string& folder, bool& absent) {
     std::vector<std::string> paths;
     std::error_code error;
     for (const fs::directory_entry& entry : fs::directory_iterator{folder, error}) {
@@ -328,7 +328,7 @@ tl::expected<StatusTexts, std::string> read_status(const std::string& folder, bo
         for (const std::string& path : paths) {
             auto part = read_part(path);
             if (!part) {
-                return tl::unexpected(part.error());
+                return std::unexpected(part.error());
             }
             if (std::string const lost = loss_of(*part); !lost.empty()) {
                 (*part)["lost"] = lost;
@@ -350,7 +350,7 @@ tl::expected<StatusTexts, std::string> read_status(const std::string& folder, bo
         }
         return StatusTexts{text_of(folder, parts, sum), sum.dump()};
     } catch (const Json::exception&) {
-        return tl::unexpected(fmt::format("{}:1:1: a value is of another type", paths.front()));
+        return std::unexpected(fmt::format("{}:1:1: a value is of another type", paths.front()));
     }
 }
 

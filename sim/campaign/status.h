@@ -4,9 +4,8 @@
 #include "reports/results/results.h"
 #include "sim/campaign/driver.h"
 
-#include <tl/expected.hpp>
-
 #include <cstdint>
+#include <expected>
 #include <string>
 #include <string_view>
 
@@ -30,6 +29,6 @@ struct StatusTexts {
 };
 /// Sums up the status files of all shards, and checks whether their processes still run. Errors: a
 /// message with the path. absent: set if there is no status file at all.
-tl::expected<StatusTexts, std::string> read_status(const std::string& folder, bool& absent);
+std::expected<StatusTexts, std::string> read_status(const std::string& folder, bool& absent);
 
 }  // namespace brokersim

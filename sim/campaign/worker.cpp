@@ -49,7 +49,7 @@ reports::SeedResult result_of(const Scenario& scenario, std::uint64_t k, const R
 
 /// Repeats the run that a bundle records.
 ExitCode run_bundle(const std::string& path, const RunLimit& limit) {
-    tl::expected<Subject, ExitCode> const subject = find_subject(path, std::nullopt, false);
+    std::expected<Subject, ExitCode> const subject = find_subject(path, std::nullopt, false);
     if (!subject) {
         return subject.error();
     }
@@ -103,19 +103,19 @@ private:
     }
 
     /// measures: the bug of this executable, or none, replaces the one that the file plants.
-    tl::expected<const Scenario*, ExitCode> load(const std::string& path, bool measures) {
+    std::expected<const Scenario*, ExitCode> load(const std::string& path, bool measures) {
         if (path.empty()) {
-            return tl::unexpected(ExitCode::usage);
+            return std::unexpected(ExitCode::usage);
         }
         auto const scenario = scenarios_.get(path);
         if (!scenario) {
             say(scenario.error());
-            return tl::unexpected(ExitCode::scenario);
+            return std::unexpected(ExitCode::scenario);
         }
         if (measures) {
             (*scenario)->plant = planted_mutant();
         } else if (mutant_name((*scenario)->plant) != planted_mutant()) {
-            return tl::unexpected(ExitCode::unsupported);
+            return std::unexpected(ExitCode::unsupported);
         }
         return *scenario;
     }

@@ -32,7 +32,7 @@ struct BundleCommand {
 };
 
 ExitCode bundle_command(const BundleCommand& command) {
-    tl::expected<Subject, ExitCode> const subject =
+    std::expected<Subject, ExitCode> const subject =
         find_subject(command.scenario, seed_or_throw(command.seed), false);
     if (!subject) {
         return subject.error();

@@ -123,7 +123,7 @@ ExitCode enumerate_cluster(const EnumerateCommand& command, const Scenario& scen
         return play_one(command, enumeration);
     }
     std::int64_t const began = cpu_ns();
-    tl::expected<ClusterReport, std::string> const report = enumeration.run();
+    std::expected<ClusterReport, std::string> const report = enumeration.run();
     if (!report) {
         say(fmt::format("brokersim: {}: too large to enumerate: {}\n", path, report.error()));
         return ExitCode::scenario;

@@ -161,7 +161,7 @@ ExitCode enumerate_scenario(const EnumerateCommand& command, const Scenario& sce
     try {
         // Start the watchdog now: the broker may already hang while the crash-free run is recorded.
         watch.on_event(0, {}, {});
-        tl::expected<LogRecording, std::string> recording =
+        std::expected<LogRecording, std::string> recording =
             enumeration::record_log(draw_run(scenario, command.seed));
         watch.on_end();
         if (!recording) {

@@ -72,7 +72,7 @@ ExitCode explain_run(const Subject& subject, const ExplainCommand& command) {
 }  // namespace
 
 ExitCode explain_command(const ExplainCommand& command, const std::vector<std::string>& arguments) {
-    tl::expected<Subject, ExitCode> const subject =
+    std::expected<Subject, ExitCode> const subject =
         find_watched(command.subject, command.seed, false, arguments);
     if (!subject) {
         return subject.error();
@@ -87,7 +87,7 @@ bool is_history(const std::string& path) {
     std::error_code ignored;
     auto const begin = std::filesystem::is_regular_file(path, ignored)
                            ? read_text(path, enough)
-                           : tl::unexpected{std::string{}};
+                           : std::unexpected{std::string{}};
     return begin && kind_of(begin->text) == FileKind::history;
 }
 
@@ -173,7 +173,7 @@ ExitCode export_command(const ExportCommand& command, const std::vector<std::str
     if (is_history(command.subject)) {
         return export_history(command.subject, command.format);
     }
-    tl::expected<Subject, ExitCode> const subject =
+    std::expected<Subject, ExitCode> const subject =
         find_watched(command.subject, command.seed, false, arguments);
     if (!subject) {
         return subject.error();

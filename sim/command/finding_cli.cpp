@@ -40,8 +40,8 @@ LogKind log_named(const std::string& name) {
 
 struct FindingWords {
     explicit FindingWords(CLI::App& app)
-        : replay_app{*app.add_subcommand("replay",
-                                         "repeat a run and compare it with the recorded one")},
+        : replay_app{
+              *app.add_subcommand("replay", "repeat a run and compare it with the recorded one")},
           explain_app{*app.add_subcommand(
               "explain", "describe how a run came to fail, or the way of one message")},
           report_app{

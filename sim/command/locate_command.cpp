@@ -73,7 +73,7 @@ ExitCode locate_in(const Subject& subject, const LocateCommand& command) {
     };
     options.stops = [&] { return stop.asked(); };
     options.plan = subject.recorded_plan();
-    tl::expected<Located, std::string> const located = locate(options);
+    std::expected<Located, std::string> const located = locate(options);
     if (!located) {
         say(fmt::format("brokersim: {}\n", located.error()));
         return ExitCode::environment;
@@ -121,7 +121,7 @@ ExitCode locate_command(const LocateCommand& command, const std::vector<std::str
     }
     // find_watched() needs a seed for a scenario, but any will do.
     bool const needs_seed = !is_bundle(command.subject);
-    tl::expected<Subject, ExitCode> const subject =
+    std::expected<Subject, ExitCode> const subject =
         find_watched(command.subject, needs_seed ? command.seed.value_or(0) : command.seed,
                      command.json, arguments);
     if (!subject) {

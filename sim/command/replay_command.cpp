@@ -61,21 +61,21 @@ std::optional<Filter> parse_filter(const std::string& text) {
 }
 
 /// Finds the message that a filter names; prints an error if the run has no such message.
-tl::expected<std::uint32_t, ExitCode> find_message(const reports::Timeline& timeline,
-                                                   const std::string& name) {
+std::expected<std::uint32_t, ExitCode> find_message(const reports::Timeline& timeline,
+                                                    const std::string& name) {
     std::optional<std::uint32_t> const message = timeline.find(name);
     if (!message) {
         say(
             fmt::format("brokersim: there is no message {} in this run: PRODUCER/NUMBER, as "
                         "explain prints it\n",
                         name));
-        return tl::unexpected(ExitCode::usage);
+        return std::unexpected(ExitCode::usage);
     }
     return *message;
 }
 
 /// The numbers of the events that pass the filter, ascending; nothing if there is no filter.
-tl::expected<std::optional<std::vector<std::uint64_t>>, ExitCode> events_left(
+std::expected<std::optional<std::vector<std::uint64_t>>, ExitCode> events_left(
     const Subject& subject, const Filter& filter) {
     std::optional<std::vector<std::uint64_t>> left;
     RunOptions options;
@@ -95,7 +95,7 @@ tl::expected<std::optional<std::vector<std::uint64_t>>, ExitCode> events_left(
         run_subject(subject, options);
         auto const message = find_message(timeline, filter.message);
         if (!message) {
-            return tl::unexpected(message.error());
+            return std::unexpected(message.error());
         }
         std::vector<std::uint64_t> its;
         for (const reports::Rung& rung : timeline.rungs) {
@@ -440,7 +440,7 @@ ExitCode replay_command(const ReplayCommand& command, const std::vector<std::str
                         command.window));
         return ExitCode::usage;
     }
-    tl::expected<Subject, ExitCode> const subject =
+    std::expected<Subject, ExitCode> const subject =
         find_subject(command.subject, command.seed, command.json);
     if (!subject) {
         return command.bisect && subject.error() != ExitCode::usage ? ExitCode::cannot_judge

@@ -136,7 +136,7 @@ ExitCode report_command(const ReportCommand& command, const std::vector<std::str
         was_merged(command.subject)) {
         return report_campaign(command);
     }
-    tl::expected<Subject, ExitCode> const subject =
+    std::expected<Subject, ExitCode> const subject =
         find_watched(command.subject, command.seed, false, arguments);
     if (!subject) {
         return subject.error();

@@ -322,7 +322,7 @@ void build_planted(const std::vector<LoadedScenario>& scenarios) {
 /// first run.
 bool can_write(const RunCommand& command) {
     auto const is_usable = [](const std::string& path,
-                              const tl::expected<void, std::string>& usable) {
+                              const std::expected<void, std::string>& usable) {
         if (!usable) {
             say(fmt::format("brokersim: cannot write {}: {}\n", path, usable.error()));
         }

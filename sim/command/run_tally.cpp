@@ -19,7 +19,7 @@ std::string bundle_of(const RunCommand& command, const Scenario& scenario, const
     if (!repeats || command.net != Net::both) {
         return "";
     }
-    tl::expected<std::string, std::string> folder =
+    std::expected<std::string, std::string> folder =
         write_bundle(command.out, BundleOf{scenario, path, result.seed});
     if (!folder) {
         say(fmt::format("brokersim: no bundle was written: {}\n", folder.error()));

@@ -427,7 +427,7 @@ ExitCode format_scenarios(const std::vector<std::string>& names, bool check) {
         return code;
     }
     for (const std::string& path : *paths) {
-        tl::expected<Text, std::string> const read = read_text(path);
+        std::expected<Text, std::string> const read = read_text(path);
         std::string const laid = read ? format_scenario({path, read->text}) : "";
         if (!read) {
             say(fmt::format("brokersim: cannot read {}: {}\n", path, read.error()));

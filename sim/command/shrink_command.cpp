@@ -168,25 +168,27 @@ struct NotWritten {
 };
 
 /// Checks that the scenario, named after its file, still fails, then writes it.
-tl::expected<RunResult, NotWritten> write_shrunk(const ShrinkResult& result, const std::string& out,
-                                                 const std::string& signature) {
+std::expected<RunResult, NotWritten> write_shrunk(const ShrinkResult& result,
+                                                  const std::string& out,
+                                                  const std::string& signature) {
     Settings settings = settings_for(result, out);
     settings.drop_defaults();
     std::string const text = settings.text();
     ParseOutcome const read = parse_scenario_text(file_for(out).string(), text);
     if (!read.scenario) {
-        return tl::unexpected(NotWritten{ExitCode::internal, "the shrunk scenario is not valid:\n" +
-                                                                 render_text(read.diagnostics, 1)});
+        return std::unexpected(
+            NotWritten{ExitCode::internal,
+                       "the shrunk scenario is not valid:\n" + render_text(read.diagnostics, 1)});
     }
     RunResult run = run_once(*read.scenario, result.seed);
     if (run.signature != signature) {
-        return tl::unexpected(
+        return std::unexpected(
             NotWritten{ExitCode::internal,
                        fmt::format("the shrunk scenario fails with \"{}\"", run.signature)});
     }
     if (auto const written = write_file(out, text); !written) {
-        return tl::unexpected(NotWritten{ExitCode::environment,
-                                         fmt::format("cannot write {}: {}", out, written.error())});
+        return std::unexpected(NotWritten{
+            ExitCode::environment, fmt::format("cannot write {}: {}", out, written.error())});
     }
     return run;
 }
@@ -275,7 +277,7 @@ ExitCode shrink_run(const Subject& subject, const ShrinkCommand& command, const 
 }  // namespace
 
 ExitCode shrink_command(const ShrinkCommand& command, const std::vector<std::string>& arguments) {
-    tl::expected<Subject, ExitCode> const subject =
+    std::expected<Subject, ExitCode> const subject =
         find_watched(command.subject, command.seed, command.json, arguments);
     if (!subject) {
         return subject.error();

@@ -20,14 +20,14 @@ bool has_code(std::string_view line) {
     return line.substr(1, line.find("//") - 1).find_first_not_of(" \t\r") != std::string_view::npos;
 }
 
-tl::expected<std::string, std::string> git_output(const std::string& root,
-                                                  std::vector<std::string> words) {
+std::expected<std::string, std::string> git_output(const std::string& root,
+                                                   std::vector<std::string> words) {
     words.insert(words.begin(), {"git", "-C", root});
     words.insert(words.end(), {"--", "broker_core"});
     Captured const git = run_captured(words);
     if (git.code != 0) {
-        return tl::unexpected(git.output.empty() ? "git is not installed"
-                                                 : git.output.substr(0, git.output.find('\n')));
+        return std::unexpected(git.output.empty() ? "git is not installed"
+                                                  : git.output.substr(0, git.output.find('\n')));
     }
     return git.output;
 }
@@ -103,13 +103,13 @@ ChangedLines changed_in(std::string_view diff, DiffSide side) {
     return changed;
 }
 
-tl::expected<ChangedLines, std::string> changed_since(const std::string& commit,
-                                                      const std::string& root) {
+std::expected<ChangedLines, std::string> changed_since(const std::string& commit,
+                                                       const std::string& root) {
     auto const diff = git_output(
         root, {"diff", "--no-color", "--no-ext-diff", "--unified=1", "--end-of-options", commit});
     auto const untracked = git_output(root, {"ls-files", "--others", "--exclude-standard"});
     if (!diff || !untracked) {
-        return tl::unexpected(diff ? untracked.error() : diff.error());
+        return std::unexpected(diff ? untracked.error() : diff.error());
     }
     ChangedLines changed = changed_in(*diff, DiffSide::after);
     std::istringstream files{*untracked};

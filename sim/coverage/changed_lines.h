@@ -3,9 +3,8 @@
 
 #include "sim/coverage/code_map.h"
 
-#include <tl/expected.hpp>
-
 #include <cstdint>
+#include <expected>
 #include <map>
 #include <set>
 #include <string>
@@ -24,8 +23,8 @@ ChangedLines changed_in(std::string_view diff, DiffSide side);
 
 /// The lines in which the sources below `root` differ from the commit, new files included.
 /// The error is git's message.
-tl::expected<ChangedLines, std::string> changed_since(const std::string& commit,
-                                                      const std::string& root);
+std::expected<ChangedLines, std::string> changed_since(const std::string& commit,
+                                                       const std::string& root);
 
 struct CodeOfChanges {
     std::set<const CodeLine*> code;  // the lines of the map that a run must reach to meet them

@@ -21,7 +21,7 @@ namespace {
 using FileAndLine = std::pair<std::string, std::uint32_t>;
 
 /// The blocks that have code of each line. The code of a block reaches to the next block.
-tl::expected<std::map<FileAndLine, std::set<std::uint64_t>>, std::string> blocks_by_line(
+std::expected<std::map<FileAndLine, std::set<std::uint64_t>>, std::string> blocks_by_line(
     const std::vector<std::uint64_t>& blocks) {
     constexpr std::uint64_t stride = 3;       // few instructions are shorter
     constexpr std::uint64_t block_max = 400;  // beyond that lies code without coverage
@@ -38,7 +38,7 @@ tl::expected<std::map<FileAndLine, std::set<std::uint64_t>>, std::string> blocks
     }
     auto const lines = lines_of(own_executable(), addresses);
     if (!lines) {
-        return tl::unexpected(lines.error());
+        return std::unexpected(lines.error());
     }
     std::map<FileAndLine, std::set<std::uint64_t>> found;
     for (std::size_t i = 0; i < lines->size(); ++i) {
@@ -51,12 +51,12 @@ tl::expected<std::map<FileAndLine, std::set<std::uint64_t>>, std::string> blocks
 
 }  // namespace
 
-tl::expected<CodeMap, std::string> map_own_code() {
+std::expected<CodeMap, std::string> map_own_code() {
     std::vector<std::uint64_t> const blocks = all_block_addresses();
     auto const places = places_of(own_executable(), blocks);
     auto const lines = blocks_by_line(blocks);
     if (!places || !lines) {
-        return tl::unexpected(places ? lines.error() : places.error());
+        return std::unexpected(places ? lines.error() : places.error());
     }
     std::map<FileAndLine, std::string> beginnings;
     for (const CodePlace& place : *places) {
@@ -92,7 +92,7 @@ std::string write_code_map(const CodeMap& map) {
     return text;
 }
 
-tl::expected<CodeMap, std::string> parse_code_map(const std::string& text) {
+std::expected<CodeMap, std::string> parse_code_map(const std::string& text) {
     CodeMap map;
     std::istringstream words{text};
     std::size_t count = 0;
@@ -107,20 +107,20 @@ tl::expected<CodeMap, std::string> parse_code_map(const std::string& text) {
         map.push_back(std::exchange(line, {}));
     }
     if (map.empty() || std::cmp_not_equal(map.size(), std::ranges::count(text, '\n'))) {
-        return tl::unexpected(std::string{"it is empty or damaged"});
+        return std::unexpected(std::string{"it is empty or damaged"});
     }
     return map;
 }
 
-tl::expected<CodeMap, std::string> code_map_of(const std::string& executable) {
+std::expected<CodeMap, std::string> code_map_of(const std::string& executable) {
     std::filesystem::path const folder = installed_files().empty()
                                              ? std::filesystem::path{executable}.parent_path()
                                              : std::filesystem::path{installed_files()};
     std::string const path =
         (folder / std::filesystem::path{executable}.filename()).string() + ".map";
     auto const read = read_text(path);
-    auto map = read ? parse_code_map(read->text) : tl::unexpected(read.error());
-    return map ? std::move(map) : tl::unexpected(fmt::format("{}: {}", path, map.error()));
+    auto map = read ? parse_code_map(read->text) : std::unexpected(read.error());
+    return map ? std::move(map) : std::unexpected(fmt::format("{}: {}", path, map.error()));
 }
 
 }  // namespace brokersim

@@ -6,9 +6,8 @@
 
 #include "sim/coverage/symbols.h"
 
-#include <tl/expected.hpp>
-
 #include <cstdint>
+#include <expected>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -27,10 +26,10 @@ struct CodeLine {
 using CodeMap = std::vector<CodeLine>;
 
 /// The map of this program, which must have coverage. All errors are messages for the user.
-tl::expected<CodeMap, std::string> map_own_code();
+std::expected<CodeMap, std::string> map_own_code();
 std::string write_code_map(const CodeMap& map);
-tl::expected<CodeMap, std::string> parse_code_map(const std::string& text);
+std::expected<CodeMap, std::string> parse_code_map(const std::string& text);
 /// Reads the map that was stored for this brokersim-search.
-tl::expected<CodeMap, std::string> code_map_of(const std::string& executable);
+std::expected<CodeMap, std::string> code_map_of(const std::string& executable);
 
 }  // namespace brokersim

@@ -84,9 +84,9 @@ private:
     std::map<std::string, std::map<std::string, std::pair<std::uint32_t, std::uint32_t>>> lines_;
 };
 
-tl::expected<std::string, std::string> ask_addr2line(const char* options,
-                                                     const std::string& executable,
-                                                     const std::vector<std::uint64_t>& addresses) {
+std::expected<std::string, std::string> ask_addr2line(const char* options,
+                                                      const std::string& executable,
+                                                      const std::vector<std::uint64_t>& addresses) {
     // The most addresses per call of addr2line, so that they fit on a command line.
     constexpr std::size_t at_once = 32'768;
     std::string printed;
@@ -98,7 +98,7 @@ tl::expected<std::string, std::string> ask_addr2line(const char* options,
         }
         Captured const result = run_captured(command, Streams::output_only);
         if (result.code != 0) {
-            return tl::unexpected{
+            return std::unexpected{
                 std::string{"addr2line, of the package binutils, cannot read this program"}};
         }
         printed += result.output;
@@ -138,14 +138,14 @@ std::vector<CodePlace> parse_places(const std::string& printed) {
     return places;
 }
 
-tl::expected<std::vector<CodePlace>, std::string> places_of(
+std::expected<std::vector<CodePlace>, std::string> places_of(
     const std::string& executable, const std::vector<std::uint64_t>& addresses) {
-    return ask_addr2line("-afCi", executable, addresses).map(parse_places);
+    return ask_addr2line("-afCi", executable, addresses).transform(parse_places);
 }
 
-tl::expected<std::vector<std::vector<CodePlace>>, std::string> lines_of(
+std::expected<std::vector<std::vector<CodePlace>>, std::string> lines_of(
     const std::string& executable, const std::vector<std::uint64_t>& addresses) {
-    return ask_addr2line("-ai", executable, addresses).map([](const std::string& printed) {
+    return ask_addr2line("-ai", executable, addresses).transform([](const std::string& printed) {
         std::vector<std::vector<CodePlace>> all;
         std::istringstream lines{printed};
         for (std::string line; std::getline(lines, line);) {

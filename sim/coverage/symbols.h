@@ -1,9 +1,8 @@
 // Maps code addresses to source lines, using the program addr2line.
 #pragma once
 
-#include <tl/expected.hpp>
-
 #include <cstdint>
+#include <expected>
 #include <string>
 #include <vector>
 
@@ -19,12 +18,12 @@ struct CodePlace {
 /// The place of each address: the innermost function that a source file (not a header) of
 /// broker_core/ defines. Lambdas belong to the function around them. The error is a message for the
 /// user.
-tl::expected<std::vector<CodePlace>, std::string> places_of(
+std::expected<std::vector<CodePlace>, std::string> places_of(
     const std::string& executable, const std::vector<std::uint64_t>& addresses);
 
 /// For each address the lines in source files of the broker, one for each inlined call, without the
 /// names of functions.
-tl::expected<std::vector<std::vector<CodePlace>>, std::string> lines_of(
+std::expected<std::vector<std::vector<CodePlace>>, std::string> lines_of(
     const std::string& executable, const std::vector<std::uint64_t>& addresses);
 
 /// Parses the output of `addr2line -a -f -C -i` into the places that places_of() returns.

@@ -95,7 +95,7 @@ bool ClusterEnumeration::fits(const ClusterState& state) const {
            std::binary_search(events.begin(), events.end(), state.event);
 }
 
-tl::expected<ClusterReport, std::string> ClusterEnumeration::run() {
+std::expected<ClusterReport, std::string> ClusterEnumeration::run() {
     RunConfig const config = draw_run(scenario_, seed_);
     std::uint64_t partitions = 0;
     for (const broker::TopicConfig& topic : config.topics) {
@@ -106,14 +106,14 @@ tl::expected<ClusterReport, std::string> ClusterEnumeration::run() {
         report.records += step.messages;
     }
     if (config.brokers > cluster_brokers_max) {
-        return tl::unexpected{
+        return std::unexpected{
             fmt::format("{} brokers, at most {}", config.brokers, cluster_brokers_max)};
     }
     if (partitions > 1) {
-        return tl::unexpected{fmt::format("{} partitions, at most 1", partitions)};
+        return std::unexpected{fmt::format("{} partitions, at most 1", partitions)};
     }
     if (report.records > cluster_records_max) {
-        return tl::unexpected{
+        return std::unexpected{
             fmt::format("{} records, at most {}", report.records, cluster_records_max)};
     }
     reports::Timeline timeline;

@@ -13,9 +13,8 @@
 #include "sim/run/run.h"
 #include "sim/world/power_cut.h"
 
-#include <tl/expected.hpp>
-
 #include <cstdint>
+#include <expected>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -62,7 +61,7 @@ public:
         : scenario_{scenario}, seed_{seed}, watch_{watch} {}
 
     /// Plays all states. The error is a message that says why the scenario is too large.
-    tl::expected<ClusterReport, std::string> run();
+    std::expected<ClusterReport, std::string> run();
     /// Plays one state. Requires fits(state).
     [[nodiscard]] RunResult play(const ClusterState& state) const;
     /// Whether the state belongs to this scenario and seed: its event has disk I/O, and the number

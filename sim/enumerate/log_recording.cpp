@@ -346,20 +346,20 @@ std::string too_large(const RunConfig& config) {
 
 }  // namespace
 
-tl::expected<LogRecording, std::string> record_log(const RunConfig& config) {
+std::expected<LogRecording, std::string> record_log(const RunConfig& config) {
     if (std::string error = too_large(config); !error.empty()) {
-        return tl::unexpected{std::move(error)};
+        return std::unexpected{std::move(error)};
     }
     TripOnCheck const trip;
     LogRecording recording = Recorder{config}.run();
     if (recording.groups > groups_max) {
-        return tl::unexpected{fmt::format(
+        return std::unexpected{fmt::format(
             "{} groups were written; enumeration takes at most {}: raise wal.group_max_batches, "
             "wal.group_window or workload.batch_records",
             recording.groups, groups_max)};
     }
     if (recording.segments > segments_max) {
-        return tl::unexpected{
+        return std::unexpected{
             fmt::format("{} segments; enumeration takes at most {}: raise wal.segment_bytes",
                         recording.segments, segments_max)};
     }

@@ -12,9 +12,8 @@
 #include "sim/enumerate/io_trace.h"
 #include "sim/enumerate/log_model.h"
 
-#include <tl/expected.hpp>
-
 #include <cstdint>
+#include <expected>
 #include <string>
 #include <vector>
 
@@ -54,6 +53,6 @@ inline constexpr broker::wal::DiskIdentity recorded_identity{
 /// Records a log. One that never becomes idle is recorded as far as it gets; its recoveries will
 /// show why. The error is a message that says why the scenario is too large. Throws CheckTripped if
 /// a CHECK of the log fails.
-tl::expected<LogRecording, std::string> record_log(const RunConfig& config);
+std::expected<LogRecording, std::string> record_log(const RunConfig& config);
 
 }  // namespace brokersim::enumeration

@@ -216,7 +216,7 @@ BundleFiles files_of(const BundleOf& of, const RunResult& result, const reports:
 
 }  // namespace
 
-tl::expected<std::string, std::string> write_bundle(const std::string& root, const BundleOf& of) {
+std::expected<std::string, std::string> write_bundle(const std::string& root, const BundleOf& of) {
     reports::Timeline timeline;
     std::string history;
     RunOptions options;
@@ -234,7 +234,7 @@ tl::expected<std::string, std::string> write_bundle(const std::string& root, con
     std::error_code error;
     files::create_directories(folder, error);
     if (error) {
-        return tl::unexpected(fmt::format("{}: {}", folder.string(), error.message()));
+        return std::unexpected(fmt::format("{}: {}", folder.string(), error.message()));
     }
     if (auto const earlier = repro_in(folder);
         earlier && earlier->scenario_hash != recorded.scenario_hash) {
@@ -254,13 +254,13 @@ tl::expected<std::string, std::string> write_bundle(const std::string& root, con
         }
         used += text.size();
         if (auto const done = write_file((folder / name).string(), text); !done) {
-            return tl::unexpected(
+            return std::unexpected(
                 fmt::format("cannot write {}: {}", (folder / name).string(), done.error()));
         }
     }
     // Written last: a folder that has repro.json is a complete bundle.
     if (auto const done = write_file((folder / "repro.json").string(), repro); !done) {
-        return tl::unexpected(fmt::format("cannot write {}: {}", folder.string(), done.error()));
+        return std::unexpected(fmt::format("cannot write {}: {}", folder.string(), done.error()));
     }
     return folder.string();
 }

@@ -6,9 +6,8 @@
 #include "scenarios/src/format/scenario.h"
 #include "sim/run/run.h"
 
-#include <tl/expected.hpp>
-
 #include <cstdint>
+#include <expected>
 #include <string>
 
 namespace brokersim {
@@ -43,7 +42,7 @@ inline constexpr const char* suspects_file = "functions.txt";
 /// Writes the bundle to `root`/SIGNATURE/SEED, at most 8 MiB, and returns that folder. The folder
 /// name gets a suffix if another scenario's bundle is already there. repro.json is written last, so
 /// a folder that has it is complete. Errors: why the folder cannot be written, such as a full disk.
-tl::expected<std::string, std::string> write_bundle(const std::string& root, const BundleOf& of);
+std::expected<std::string, std::string> write_bundle(const std::string& root, const BundleOf& of);
 
 /// If the bundle is larger than `room` bytes, removes all files but repro.json. Returns its size.
 std::uintmax_t trim_bundle(const std::string& folder, std::uintmax_t room);

@@ -104,7 +104,7 @@ files::path pin_path(const files::path& folder, const Subject& subject) {
 }
 
 ExitCode pin(const RegressCommand& command) {
-    tl::expected<Subject, ExitCode> const subject = find_subject(command.pin, std::nullopt, false);
+    std::expected<Subject, ExitCode> const subject = find_subject(command.pin, std::nullopt, false);
     if (!subject) {
         return subject.error();
     }
@@ -221,7 +221,7 @@ std::vector<reports::PinResult> replay_pins(const std::vector<std::string>& path
                                             const StopSignal* stop) {
     std::vector<reports::PinResult> results;
     for (const std::string& path : paths) {
-        tl::expected<Subject, ExitCode> const subject = find_subject(path, std::nullopt, false);
+        std::expected<Subject, ExitCode> const subject = find_subject(path, std::nullopt, false);
         if (!subject) {
             results.push_back({path, Kind::stale, reports::PinResult::unreadable});
             continue;

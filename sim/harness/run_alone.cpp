@@ -28,12 +28,12 @@ reports::SeedResult hung_seed(const Hang& hang) {
     return result;
 }
 
-tl::expected<reports::SeedResult, std::string> run_alone(const std::string& executable,
-                                                         const std::string& path,
-                                                         std::int64_t limit_ns) {
+std::expected<reports::SeedResult, std::string> run_alone(const std::string& executable,
+                                                          const std::string& path,
+                                                          std::int64_t limit_ns) {
     WorkerProcess worker;
     if (!worker.ask(executable, {default_worker_mib, limit_ns}, "bundle " + path)) {
-        return tl::unexpected(std::string{"cannot start another process"});
+        return std::unexpected(std::string{"cannot start another process"});
     }
     while (true) {
         auto const [lines, end] = WorkerProcess::poll({&worker}).front();
@@ -44,7 +44,7 @@ tl::expected<reports::SeedResult, std::string> run_alone(const std::string& exec
             }
         }
         if (end && end->kind == WorkerEnd::Kind::trouble) {
-            return tl::unexpected(end->text);
+            return std::unexpected(end->text);
         }
         if (end) {
             return end->hang ? hung_seed(*end->hang)

@@ -120,17 +120,17 @@ ParseOutcome parse_recorded(const std::string& path, const std::string& text) {
     return parse_scenario_text(path, reports::without_workload_key(text, "idempotent"));
 }
 
-tl::expected<Subject, ExitCode> bundle_subject(const std::string& name) {
+std::expected<Subject, ExitCode> bundle_subject(const std::string& name) {
     files::path const path = repro_of(name);
     auto const read = read_text(path.string());
     if (!read) {
         say(fmt::format("brokersim: cannot read {}: {}\n", path.string(), read.error()));
-        return tl::unexpected(ExitCode::cannot_judge);
+        return std::unexpected(ExitCode::cannot_judge);
     }
-    tl::expected<reports::Repro, std::string> repro = reports::parse_repro(read->text);
+    std::expected<reports::Repro, std::string> repro = reports::parse_repro(read->text);
     if (!repro) {
         say(fmt::format("brokersim: {}:{}\n", path.string(), repro.error()));
-        return tl::unexpected(ExitCode::cannot_judge);
+        return std::unexpected(ExitCode::cannot_judge);
     }
     // Relative paths inside the scenario start at the folder that it came from.
     std::string const origin =
@@ -141,7 +141,7 @@ tl::expected<Subject, ExitCode> bundle_subject(const std::string& name) {
     if (!outcome.scenario) {
         say(fmt::format("brokersim: this build cannot read the scenario in {}\n{}", path.string(),
                         render_text(outcome.diagnostics, 1)));
-        return tl::unexpected(ExitCode::cannot_judge);
+        return std::unexpected(ExitCode::cannot_judge);
     }
     Subject subject;
     subject.scenario = std::move(*outcome.scenario);
@@ -153,7 +153,7 @@ tl::expected<Subject, ExitCode> bundle_subject(const std::string& name) {
         subject.plan = read_plan(subject.scenario, *repro);
         if (!subject.plan) {
             say("brokersim: this build cannot read the recorded plan\n");
-            return tl::unexpected(ExitCode::cannot_judge);
+            return std::unexpected(ExitCode::cannot_judge);
         }
     }
     subject.repro = std::move(*repro);
@@ -220,10 +220,10 @@ bool is_bundle(const std::string& name) {
     return !repro_of(name).empty();
 }
 
-tl::expected<Subject, ExitCode> find_subject(const std::string& name,
-                                             std::optional<std::uint64_t> seed, bool json) {
+std::expected<Subject, ExitCode> find_subject(const std::string& name,
+                                              std::optional<std::uint64_t> seed, bool json) {
     if (is_bundle(name)) {
-        tl::expected<Subject, ExitCode> recorded = bundle_subject(name);
+        std::expected<Subject, ExitCode> recorded = bundle_subject(name);
         if (recorded) {
             recorded->json = json;
         }
@@ -238,32 +238,32 @@ tl::expected<Subject, ExitCode> find_subject(const std::string& name,
     FoundScenarios const found = find_scenario(name, library_roots());
     if (found.paths.size() != 1) {
         if (has_bundles_below(name)) {
-            return tl::unexpected(ExitCode::usage);
+            return std::unexpected(ExitCode::usage);
         }
         say(fmt::format("brokersim: {}\n", found.error.empty()
                                                ? name + ": name one scenario, or a bundle"
                                                : found.error));
-        return tl::unexpected(ExitCode::scenario);
+        return std::unexpected(ExitCode::scenario);
     }
     auto const read = read_text(split_child(found.paths.front()).path);
     if (!read) {
         say(fmt::format("brokersim: cannot read {}: {}\n", name, read.error()));
-        return tl::unexpected(ExitCode::cannot_judge);
+        return std::unexpected(ExitCode::cannot_judge);
     }
     if (std::string_view const other = describe(kind_of(read->text)); !other.empty()) {
         say(fmt::format("brokersim: {} is {}\n", name, other));
-        return tl::unexpected(ExitCode::usage);
+        return std::unexpected(ExitCode::usage);
     }
     if (!seed && has_bundles_below(name)) {
-        return tl::unexpected(ExitCode::usage);
+        return std::unexpected(ExitCode::usage);
     }
     std::optional<Scenario> scenario = load_scenario(found.paths.front(), json);
     if (!scenario) {
-        return tl::unexpected(ExitCode::scenario);
+        return std::unexpected(ExitCode::scenario);
     }
     if (!seed && scenario->run.seed_list.size() != 1) {
         say(fmt::format("brokersim: {} is a scenario, not a bundle: it needs --seed\n", name));
-        return tl::unexpected(ExitCode::usage);
+        return std::unexpected(ExitCode::usage);
     }
     tell_first_child(found.paths.front());
     Subject subject;
@@ -274,22 +274,22 @@ tl::expected<Subject, ExitCode> find_subject(const std::string& name,
     return subject;
 }
 
-tl::expected<Subject, ExitCode> find_watched(const std::string& name,
-                                             std::optional<std::uint64_t> seed, bool json,
-                                             const std::vector<std::string>& arguments) {
-    tl::expected<Subject, ExitCode> subject = find_subject(name, seed, json);
+std::expected<Subject, ExitCode> find_watched(const std::string& name,
+                                              std::optional<std::uint64_t> seed, bool json,
+                                              const std::vector<std::string>& arguments) {
+    std::expected<Subject, ExitCode> subject = find_subject(name, seed, json);
     if (!subject) {
         return subject;
     }
     if (std::optional<ExitCode> const handed = hand_over(subject->scenario, arguments)) {
-        return tl::unexpected(*handed);
+        return std::unexpected(*handed);
     }
     if (subject->is_unseen()) {
         say(
             fmt::format("brokersim: this run ends its process ({}), so it cannot be observed; "
                         "use `replay`\n",
                         subject->repro->signature));
-        return tl::unexpected(ExitCode::unsupported);
+        return std::unexpected(ExitCode::unsupported);
     }
     return subject;
 }

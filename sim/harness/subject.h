@@ -7,8 +7,7 @@
 #include "sim/process/run_program.h"
 #include "sim/run/run.h"
 
-#include <tl/expected.hpp>
-
+#include <expected>
 #include <functional>
 #include <optional>
 #include <string>
@@ -51,15 +50,15 @@ bool warn_if_diverged(const Subject& subject, std::uint64_t trace_hash);
 /// Finds the run. name: a bundle (its folder or its repro.json), or a scenario, which then needs a
 /// seed. Prints what is wrong. Errors: usage, scenario, cannot_judge (this build cannot read the
 /// bundle).
-tl::expected<Subject, ExitCode> find_subject(const std::string& name,
-                                             std::optional<std::uint64_t> seed, bool json);
+std::expected<Subject, ExitCode> find_subject(const std::string& name,
+                                              std::optional<std::uint64_t> seed, bool json);
 
 /// find_subject() for commands that observe the whole run. If another executable has the planted
 /// bug, runs that one with the same arguments and returns its exit code as the error. Additional
 /// error: unsupported, if the recorded run crashed or hung.
-tl::expected<Subject, ExitCode> find_watched(const std::string& name,
-                                             std::optional<std::uint64_t> seed, bool json,
-                                             const std::vector<std::string>& arguments);
+std::expected<Subject, ExitCode> find_watched(const std::string& name,
+                                              std::optional<std::uint64_t> seed, bool json,
+                                              const std::vector<std::string>& arguments);
 
 /// Runs `work`, which repeats a subject with run_subject(), under a watchdog (supervise()). If the
 /// run hangs, says that it cannot be observed and returns unsupported.

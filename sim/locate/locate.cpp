@@ -101,7 +101,7 @@ private:
 
 }  // namespace
 
-tl::expected<Located, std::string> locate(const LocateOptions& options) {
+std::expected<Located, std::string> locate(const LocateOptions& options) {
     Search search{options};
     search.run();
     Located located = search.result();
@@ -112,7 +112,7 @@ tl::expected<Located, std::string> locate(const LocateOptions& options) {
     }
     auto const places = places_of(own_executable(), addresses);
     if (!places) {
-        return tl::unexpected{places.error()};
+        return std::unexpected{places.error()};
     }
     located.functions = rank_functions(bits, *places);
     return located;

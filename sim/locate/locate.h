@@ -4,9 +4,8 @@
 #include "sim/locate/suspicion.h"
 #include "sim/run/run.h"
 
-#include <tl/expected.hpp>
-
 #include <cstdint>
+#include <expected>
 #include <functional>
 #include <string>
 #include <vector>
@@ -35,6 +34,6 @@ struct Located {
 
 /// Runs the seeds and ranks the broker's functions. Requires has_coverage(). The error is a message
 /// for the user.
-tl::expected<Located, std::string> locate(const LocateOptions& options);
+std::expected<Located, std::string> locate(const LocateOptions& options);
 
 }  // namespace brokersim

@@ -22,13 +22,13 @@ namespace {
 
 constexpr std::uint64_t searches_usual = 5;
 
-tl::expected<std::vector<ListedRuns>, ExitCode> lists_for(const MutantsCommand& command) {
+std::expected<std::vector<ListedRuns>, ExitCode> lists_for(const MutantsCommand& command) {
     std::vector<ListedRuns> lists;
     for (const std::string& path : command.run_lists) {
         auto list = ListedRuns::read(path);
         if (!list) {
             say(fmt::format("brokersim: {}\n", list.error()));
-            return tl::unexpected(ExitCode::cannot_judge);
+            return std::unexpected(ExitCode::cannot_judge);
         }
         lists.push_back(std::move(*list));
     }
@@ -39,7 +39,7 @@ tl::expected<std::vector<ListedRuns>, ExitCode> lists_for(const MutantsCommand& 
         command.search == "guided" ? search_executable() : own_executable();
     if (executable.empty()) {
         say(fmt::format("brokersim: {}\n", search_is_missing));
-        return tl::unexpected(ExitCode::unsupported);
+        return std::unexpected(ExitCode::unsupported);
     }
     for (std::uint64_t i = 0; i < command.campaigns.value_or(searches_usual); ++i) {
         Program search{executable,

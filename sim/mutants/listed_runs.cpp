@@ -7,19 +7,19 @@
 
 namespace brokersim {
 
-tl::expected<ListedRuns, std::string> ListedRuns::read(const std::string& path) {
+std::expected<ListedRuns, std::string> ListedRuns::read(const std::string& path) {
     ListedRuns list;
     TextInput file{path};
     for (std::string line; std::getline(file, line);) {
         std::optional<ListedRun> run = read_listed_run(line);
         if (!run) {
-            return tl::unexpected(fmt::format("{}:{}: the line is not CPU_NS SEED SCENARIO", path,
-                                              list.runs_.size() + 1));
+            return std::unexpected(fmt::format("{}:{}: the line is not CPU_NS SEED SCENARIO", path,
+                                               list.runs_.size() + 1));
         }
         list.runs_.push_back(std::move(*run));
     }
     if (!file.error().empty() || list.runs_.empty()) {
-        return tl::unexpected(
+        return std::unexpected(
             fmt::format("{}: {}", path, file.error().empty() ? "it lists no run" : file.error()));
     }
     return list;

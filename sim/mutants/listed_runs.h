@@ -5,10 +5,9 @@
 #include "sim/process/subprocess.h"
 #include "sim/search/run_list.h"
 
-#include <tl/expected.hpp>
-
 #include <cstdint>
 #include <deque>
+#include <expected>
 #include <memory>
 #include <string>
 
@@ -17,7 +16,7 @@ namespace brokersim {
 class ListedRuns {
 public:
     /// The error is a message for the user.
-    static tl::expected<ListedRuns, std::string> read(const std::string& path);
+    static std::expected<ListedRuns, std::string> read(const std::string& path);
     /// search: prints the list. It starts when the first run is asked for.
     explicit ListedRuns(Program search) : search_{std::move(search)} {}
 

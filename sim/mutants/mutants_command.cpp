@@ -36,16 +36,16 @@ constexpr std::string_view swarm_name = "nightly-swarm";
 constexpr std::uint64_t campaigns_usual = 20;
 constexpr std::uint64_t campaigns_nightly = 5;
 
-tl::expected<Scoreboard, ExitCode> read_board() {
+std::expected<Scoreboard, ExitCode> read_board() {
     std::error_code error;
     if (!files::exists(board_path, error)) {
         return Scoreboard{};
     }
     auto const read = read_text(board_path);
-    auto board = read ? parse_scoreboard(read->text) : tl::unexpected(read.error());
+    auto board = read ? parse_scoreboard(read->text) : std::unexpected(read.error());
     if (!board) {
         say(fmt::format("brokersim: {}: {}\n", board_path, board.error()));
-        return tl::unexpected(ExitCode::cannot_judge);
+        return std::unexpected(ExitCode::cannot_judge);
     }
     return *board;
 }
@@ -344,8 +344,8 @@ bool update_board(Scoreboard board, const std::vector<MutantScore>& scores, bool
 }
 
 /// Every requested mutant, from the catalogue or from outside.
-tl::expected<std::vector<PatchFile>, ExitCode> patches_for(const MutantsCommand& command,
-                                                           std::uint64_t& unusable) {
+std::expected<std::vector<PatchFile>, ExitCode> patches_for(const MutantsCommand& command,
+                                                            std::uint64_t& unusable) {
     auto catalogue = read_catalogue();
     if (!catalogue) {
         return catalogue;
@@ -357,11 +357,11 @@ tl::expected<std::vector<PatchFile>, ExitCode> patches_for(const MutantsCommand&
     std::vector<PatchFile> const outside = read_outside(command, unusable);
     chosen->insert(chosen->end(), outside.begin(), outside.end());
     if (chosen->empty() && unusable > 0) {
-        return tl::unexpected(ExitCode::scenario);
+        return std::unexpected(ExitCode::scenario);
     }
     if (chosen->empty()) {
         say("brokersim: no mutants selected\n");
-        return tl::unexpected(ExitCode::nothing_ran);
+        return std::unexpected(ExitCode::nothing_ran);
     }
     return chosen;
 }

@@ -5,8 +5,7 @@
 #include "scenarios/src/format/scenario.h"
 #include "sim/mutants/patch_file.h"
 
-#include <tl/expected.hpp>
-
+#include <expected>
 #include <string>
 #include <string_view>
 #include <vector>

@@ -171,8 +171,8 @@ std::uint64_t PatchFile::seeds_max() const {
     return budget.value_or(tier == Tier::nightly ? many : few);
 }
 
-tl::expected<PatchFile, std::string> parse_patch(const std::string& path, std::string_view text,
-                                                 Origin origin) {
+std::expected<PatchFile, std::string> parse_patch(const std::string& path, std::string_view text,
+                                                  Origin origin) {
     PatchFile patch;
     patch.path = path;
     patch.name = files::path{path}.stem().string();
@@ -183,7 +183,7 @@ tl::expected<PatchFile, std::string> parse_patch(const std::string& path, std::s
         if (diff.empty() && !line.starts_with("--- ")) {
             std::string const wrong = add_line(keys, line);
             if (!wrong.empty() && origin == Origin::catalogue) {
-                return tl::unexpected(wrong);
+                return std::unexpected(wrong);
             }
         } else {
             diff.push_back(line);
@@ -195,16 +195,16 @@ tl::expected<PatchFile, std::string> parse_patch(const std::string& path, std::s
     std::string wrong = fill(patch, keys, origin);
     wrong = wrong.empty() ? read_diff(patch, diff) : wrong;
     if (!wrong.empty()) {
-        return tl::unexpected(wrong);
+        return std::unexpected(wrong);
     }
     return patch;
 }
 
-tl::expected<PatchFile, std::string> read_patch(const std::string& path, Origin origin) {
+std::expected<PatchFile, std::string> read_patch(const std::string& path, Origin origin) {
     constexpr SizeLimit patch_limit{std::size_t{1} << 24U};
     auto const read = read_text(path, patch_limit);
     if (!read) {
-        return tl::unexpected("it cannot be read: " + read.error());
+        return std::unexpected("it cannot be read: " + read.error());
     }
     return parse_patch(path, read->text, origin);
 }

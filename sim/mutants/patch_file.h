@@ -8,9 +8,8 @@
 // precede the diff, as `git diff` and `git format-patch` write it.
 #pragma once
 
-#include <tl/expected.hpp>
-
 #include <cstdint>
+#include <expected>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -54,10 +53,10 @@ struct PatchFile {
 enum class Origin : std::uint8_t { catalogue, outside };
 
 /// Parses `text`, the content of `path`. Errors: a sentence that names the key or the line.
-tl::expected<PatchFile, std::string> parse_patch(const std::string& path, std::string_view text,
-                                                 Origin origin);
+std::expected<PatchFile, std::string> parse_patch(const std::string& path, std::string_view text,
+                                                  Origin origin);
 /// Reads and parses a file. Errors: as above, or the file cannot be read.
-tl::expected<PatchFile, std::string> read_patch(const std::string& path, Origin origin);
+std::expected<PatchFile, std::string> read_patch(const std::string& path, Origin origin);
 
 /// The normalised diff in a temporary file, because `patch` cannot read every encoding in which
 /// people save one. The destructor removes the file.

@@ -16,11 +16,11 @@
 namespace brokersim {
 namespace {
 
-tl::expected<Feedback, std::string> feedback_of(const ListedRun& run, WorkerProcess& worker,
-                                                const std::string& executable) {
+std::expected<Feedback, std::string> feedback_of(const ListedRun& run, WorkerProcess& worker,
+                                                 const std::string& executable) {
     if (!worker.ask(executable, {.seed_timeout_ns = 60 * second_ns},
                     fmt::format("search 0 {} {}", run.seed, run.path))) {
-        return tl::unexpected(std::string{"cannot start another process"});
+        return std::unexpected(std::string{"cannot start another process"});
     }
     while (true) {
         WorkerProcess::News const news = WorkerProcess::poll({&worker}).front();
@@ -30,19 +30,20 @@ tl::expected<Feedback, std::string> feedback_of(const ListedRun& run, WorkerProc
             }
         }
         if (news.end) {
-            return tl::unexpected(news.end->text);
+            return std::unexpected(news.end->text);
         }
     }
 }
 
 }  // namespace
 
-tl::expected<bool, std::string> reaches_patch(std::span<ListedRuns> lists, const PatchFile& patch) {
+std::expected<bool, std::string> reaches_patch(std::span<ListedRuns> lists,
+                                               const PatchFile& patch) {
     std::string const executable = search_executable();
-    auto const map = executable.empty() ? tl::unexpected(std::string{search_is_missing})
+    auto const map = executable.empty() ? std::unexpected(std::string{search_is_missing})
                                         : code_map_of(executable);
     if (!map) {
-        return tl::unexpected(map.error());
+        return std::unexpected(map.error());
     }
     std::set<std::uint64_t> blocks;
     CodeOfChanges const changes =
@@ -51,7 +52,7 @@ tl::expected<bool, std::string> reaches_patch(std::span<ListedRuns> lists, const
         blocks.insert(line->blocks.begin(), line->blocks.end());
     }
     if (blocks.empty()) {
-        return tl::unexpected(std::string{"the search has no coverage of its lines"});
+        return std::unexpected(std::string{"the search has no coverage of its lines"});
     }
     auto const is_changed = [&](const Sighting& each) {
         return blocks.contains(each.feature.address());
@@ -61,7 +62,7 @@ tl::expected<bool, std::string> reaches_patch(std::span<ListedRuns> lists, const
         for (std::uint64_t index = 0; const ListedRun* const run = list.at(index); ++index) {
             auto const feedback = feedback_of(*run, worker, executable);
             if (!feedback) {
-                return tl::unexpected(feedback.error());
+                return std::unexpected(feedback.error());
             }
             if (std::ranges::any_of(feedback->sightings, is_changed)) {
                 return true;

@@ -4,8 +4,7 @@
 #include "sim/mutants/listed_runs.h"
 #include "sim/mutants/patch_file.h"
 
-#include <tl/expected.hpp>
-
+#include <expected>
 #include <span>
 #include <string>
 
@@ -13,6 +12,6 @@ namespace brokersim {
 
 /// Plays the lists with brokersim-search until a run executes such a line, in the broker without
 /// the patch. The error is a message for the user.
-tl::expected<bool, std::string> reaches_patch(std::span<ListedRuns> lists, const PatchFile& patch);
+std::expected<bool, std::string> reaches_patch(std::span<ListedRuns> lists, const PatchFile& patch);
 
 }  // namespace brokersim

@@ -21,12 +21,12 @@ namespace files = std::filesystem;
 constexpr std::string_view linked = "sim/brokersim";
 constexpr std::string_view name_source = "sim/command/planted.cpp";
 
-tl::unexpected<BuildError> unsupported(std::string text) {
-    return tl::unexpected(BuildError{ExitCode::unsupported, std::move(text)});
+std::unexpected<BuildError> unsupported(std::string text) {
+    return std::unexpected(BuildError{ExitCode::unsupported, std::move(text)});
 }
 
-tl::unexpected<BuildError> wrong_patch(std::string text) {
-    return tl::unexpected(BuildError{ExitCode::scenario, std::move(text)});
+std::unexpected<BuildError> wrong_patch(std::string text) {
+    return std::unexpected(BuildError{ExitCode::scenario, std::move(text)});
 }
 
 /// The value of a line KEY:TYPE=VALUE of a CMake cache; empty: there is none.
@@ -125,13 +125,13 @@ std::string plant(const PatchFile& patch, const BuildTree& tree, const files::pa
     auto const text = read_bytes(planted.string());
     auto const written = text ? write_file(planted.string(), fmt::format("#line 1 \"{}\"\n{}",
                                                                          original.string(), *text))
-                              : tl::unexpected(text.error());
+                              : std::unexpected(text.error());
     return written ? "" : "cannot write the patched copy: " + written.error();
 }
 
 }  // namespace
 
-tl::expected<BuildTree, BuildError> find_build_tree(const std::string& executable) {
+std::expected<BuildTree, BuildError> find_build_tree(const std::string& executable) {
     for (files::path folder = files::path{executable}.parent_path();
          folder != folder.root_path() && !folder.empty(); folder = folder.parent_path()) {
         files::path const cache = folder / "CMakeCache.txt";
@@ -150,7 +150,8 @@ tl::expected<BuildTree, BuildError> find_build_tree(const std::string& executabl
     return unsupported("this executable is not in a build tree, so patches cannot be built");
 }
 
-tl::expected<std::string, BuildError> build_patched(const PatchFile& patch, const BuildTree& tree) {
+std::expected<std::string, BuildError> build_patched(const PatchFile& patch,
+                                                     const BuildTree& tree) {
     if (std::string const stale = stale_reason(patch, tree.source); !stale.empty()) {
         return wrong_patch(stale);
     }

@@ -8,8 +8,7 @@
 #include "sim/mutants/patch_file.h"
 #include "sim/process/exit_code.h"
 
-#include <tl/expected.hpp>
-
+#include <expected>
 #include <string>
 
 namespace brokersim {
@@ -27,11 +26,11 @@ struct BuildError {
 
 /// Finds the build tree that contains `executable`. Errors: unsupported, if there is none, or it
 /// does not use ninja.
-tl::expected<BuildTree, BuildError> find_build_tree(const std::string& executable);
+std::expected<BuildTree, BuildError> find_build_tree(const std::string& executable);
 
 /// Brings brokersim up to date, then builds brokersim-NAME and returns its path. Errors: scenario,
 /// the patch does not apply or does not compile; unsupported, there is no compiler, or the build
 /// fails.
-tl::expected<std::string, BuildError> build_patched(const PatchFile& patch, const BuildTree& tree);
+std::expected<std::string, BuildError> build_patched(const PatchFile& patch, const BuildTree& tree);
 
 }  // namespace brokersim

@@ -94,15 +94,15 @@ AcceptedScore accepted_of(const std::string& name, const Json& object) {
 
 }  // namespace
 
-tl::expected<Scoreboard, std::string> parse_scoreboard(const std::string& text) {
+std::expected<Scoreboard, std::string> parse_scoreboard(const std::string& text) {
     auto const read = parse_json(text);
     if (!read) {
-        return tl::unexpected(in_words(read.error(), text));
+        return std::unexpected(in_words(read.error(), text));
     }
     try {
         const Json& file = *read;
         if (file.at("v").get<int>() != 1) {
-            return tl::unexpected(
+            return std::unexpected(
                 std::string{"this build does not know the version of the format"});
         }
         Scoreboard board;
@@ -111,7 +111,7 @@ tl::expected<Scoreboard, std::string> parse_scoreboard(const std::string& text) 
         }
         return board;
     } catch (const Json::exception& error) {
-        return tl::unexpected(std::string{error.what()});
+        return std::unexpected(std::string{error.what()});
     }
 }
 

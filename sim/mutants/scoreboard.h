@@ -3,8 +3,7 @@
 
 #include "sim/mutants/score.h"
 
-#include <tl/expected.hpp>
-
+#include <expected>
 #include <map>
 #include <string>
 #include <vector>
@@ -15,7 +14,7 @@ namespace brokersim {
 using Scoreboard = std::map<std::string, AcceptedScore, std::less<>>;
 
 /// Parses a scoreboard; the error says what is wrong with it.
-tl::expected<Scoreboard, std::string> parse_scoreboard(const std::string& text);
+std::expected<Scoreboard, std::string> parse_scoreboard(const std::string& text);
 /// The text of the scoreboard file: one mutant per line, sorted by name.
 std::string to_json(const Scoreboard& board);
 

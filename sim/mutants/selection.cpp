@@ -28,7 +28,7 @@ namespace files = std::filesystem;
 constexpr std::string_view folder = "faults/mutants";
 constexpr std::string_view swarm = "scenarios/library/swarm/nightly-swarm.json";
 
-tl::expected<PatchFile, ExitCode> read_or_say(const std::string& path, Origin origin) {
+std::expected<PatchFile, ExitCode> read_or_say(const std::string& path, Origin origin) {
     auto patch = read_patch(path, origin);
     std::string wrong = patch ? "" : patch.error();
     for (const std::string& tag : patch ? patch->needs : std::vector<std::string>{}) {
@@ -36,7 +36,7 @@ tl::expected<PatchFile, ExitCode> read_or_say(const std::string& path, Origin or
     }
     if (!wrong.empty()) {
         say(fmt::format("brokersim: {}: {}\n", path, wrong));
-        return tl::unexpected(ExitCode::scenario);
+        return std::unexpected(ExitCode::scenario);
     }
     return *patch;
 }
@@ -84,7 +84,7 @@ void find_executable(Prepared& prepared, const std::string& clean) {
     } else {
         auto const tree = find_build_tree(clean);
         auto const built =
-            tree ? build_patched(prepared.patch, *tree) : tl::unexpected(tree.error());
+            tree ? build_patched(prepared.patch, *tree) : std::unexpected(tree.error());
         if (!built) {
             refuse(
                 prepared,
@@ -239,28 +239,28 @@ void warn_of_matrix(const std::string& scenario) {
 
 }  // namespace
 
-tl::expected<std::vector<PatchFile>, ExitCode> read_catalogue() {
+std::expected<std::vector<PatchFile>, ExitCode> read_catalogue() {
     std::vector<std::string> const paths = patches_in(folder);
     if (paths.empty()) {
         say(
             fmt::format("brokersim: there are no patches in {}; run this command in a checkout of "
                         "brokersim\n",
                         folder));
-        return tl::unexpected(ExitCode::nothing_ran);
+        return std::unexpected(ExitCode::nothing_ran);
     }
     std::vector<PatchFile> patches;
     for (const std::string& path : paths) {
         auto patch = read_or_say(path, Origin::catalogue);
         if (!patch) {
-            return tl::unexpected(patch.error());
+            return std::unexpected(patch.error());
         }
         patches.push_back(std::move(*patch));
     }
     return patches;
 }
 
-tl::expected<std::vector<PatchFile>, ExitCode> select(const std::vector<PatchFile>& catalogue,
-                                                      const MutantsCommand& command) {
+std::expected<std::vector<PatchFile>, ExitCode> select(const std::vector<PatchFile>& catalogue,
+                                                       const MutantsCommand& command) {
     for (const std::string& word : command.wanted) {
         bool const known = std::any_of(
             catalogue.begin(), catalogue.end(),
@@ -268,7 +268,7 @@ tl::expected<std::vector<PatchFile>, ExitCode> select(const std::vector<PatchFil
         if (!known) {
             say(fmt::format(
                 "brokersim: there is no mutant {}; `brokersim mutants list` shows all\n", word));
-            return tl::unexpected(ExitCode::usage);
+            return std::unexpected(ExitCode::usage);
         }
     }
     bool const only_outside =

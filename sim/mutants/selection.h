@@ -4,9 +4,8 @@
 #include "sim/mutants/mutants_command.h"
 #include "sim/mutants/patch_file.h"
 
-#include <tl/expected.hpp>
-
 #include <cstdint>
+#include <expected>
 #include <string>
 #include <vector>
 
@@ -15,12 +14,12 @@ namespace brokersim {
 /// Every patch of the catalogue (faults/mutants below the working directory), sorted by name.
 /// Prints errors in patch headers. Fails with ExitCode::scenario, or nothing_ran if there is no
 /// catalogue.
-tl::expected<std::vector<PatchFile>, ExitCode> read_catalogue();
+std::expected<std::vector<PatchFile>, ExitCode> read_catalogue();
 
 /// The mutants of the catalogue that the command selects by id, name or tier. Prints an error for
 /// an unknown id or name.
-tl::expected<std::vector<PatchFile>, ExitCode> select(const std::vector<PatchFile>& catalogue,
-                                                      const MutantsCommand& command);
+std::expected<std::vector<PatchFile>, ExitCode> select(const std::vector<PatchFile>& catalogue,
+                                                       const MutantsCommand& command);
 
 /// The patches from outside the catalogue that the command names. Prints each one that cannot be
 /// read; `unusable` counts them.

@@ -328,7 +328,7 @@ bool judge_history(const reports::History& history, const RunOptions& options, R
     if (!options.judge) {
         return true;
     }
-    tl::expected<reports::Judgement, reports::JudgeError> judgement =
+    std::expected<reports::Judgement, reports::JudgeError> judgement =
         reports::judge_packed(history);
     if (!judgement) {
         add_void(result, VoidReason::broken_accounting,

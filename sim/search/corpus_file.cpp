@@ -50,16 +50,16 @@ std::string write_corpus(const Corpus& corpus) {
     return text;
 }
 
-tl::expected<ReadCorpus, std::string> read_corpus(const std::string& path) {
+std::expected<ReadCorpus, std::string> read_corpus(const std::string& path) {
     auto const read = read_text(path);
     if (!read) {
-        return tl::unexpected(read.error());
+        return std::unexpected(read.error());
     }
     std::istringstream lines{read->text};
     std::string line;
     std::getline(lines, line);
     if (string_at(parse_json(line).value_or(nullptr), "format") != corpus_format) {
-        return tl::unexpected(fmt::format("it is not of the format {}", corpus_format));
+        return std::unexpected(fmt::format("it is not of the format {}", corpus_format));
     }
     ReadCorpus corpus;
     while (std::getline(lines, line)) {

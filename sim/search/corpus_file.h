@@ -8,9 +8,8 @@
 
 #include "scenarios/src/format/variation.h"
 
-#include <tl/expected.hpp>
-
 #include <cstdint>
+#include <expected>
 #include <string>
 #include <vector>
 
@@ -32,7 +31,7 @@ struct ReadCorpus {
     std::size_t damaged = 0;  // lines that were skipped
 };
 /// The error says why the whole file is of no use.
-[[nodiscard]] tl::expected<ReadCorpus, std::string> read_corpus(const std::string& path);
+[[nodiscard]] std::expected<ReadCorpus, std::string> read_corpus(const std::string& path);
 
 /// Takes one entry of each corpus in turn, so that the rarest stay first, and each only once.
 [[nodiscard]] Corpus join_corpora(const std::vector<Corpus>& corpora);

@@ -25,7 +25,7 @@ inline broker::Result<std::optional<broker::Bytes>> read_request(broker::ByteSpa
         }
         return request->complete() ? std::optional{copy(request->payload())} : std::nullopt;
     }
-    return broker::protocol::next_frame(stream, room_bytes).map([&](const auto& frame) {
+    return broker::protocol::next_frame(stream, room_bytes).transform([&](const auto& frame) {
         return frame ? std::optional{copy(*frame)} : std::nullopt;
     });
 }

@@ -11,5 +11,5 @@ foreach(source IN LISTS must_not_compile)
     string(REPLACE "_" " " title ${name})
     brokersim_add_test("compile_fail: ${title}" SECOND_TIER
         COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/compile_fail.sh ${CMAKE_CURRENT_SOURCE_DIR}/${source}
-                ${CMAKE_CXX_COMPILER} -std=c++20 -I${PROJECT_SOURCE_DIR})
+                ${CMAKE_CXX_COMPILER} -std=c++23 -I${PROJECT_SOURCE_DIR})
 endforeach()

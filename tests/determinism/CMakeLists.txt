@@ -13,7 +13,7 @@ brokersim_add_test("determinism: one hash per seed in every environment" COST 30
 
 # For a test with the label other_presets, `./dev test` builds trace_hashes in BROKERSIM_PRESETS.
 set(name "determinism: one hash per seed from every build")
-brokersim_add_test(${name} SECOND_TIER PACKAGES clang-19 libclang-rt-19-dev COST 30
+brokersim_add_test(${name} SECOND_TIER PACKAGES clang-22 libclang-rt-22-dev COST 30
     COMMAND ${compare} builds $<TARGET_FILE:brokersim> ${PROJECT_SOURCE_DIR}/build)
 set_property(TEST ${name} APPEND PROPERTY LABELS other_presets)
 

@@ -77,7 +77,7 @@ class TestMerge:
         done = self.merge()
         assert done.returncode == 0, done.stderr
         main.write_text(MAIN)
-        subprocess.run([COMPILER, "-std=c++20", f"-I{ROOT}", unit, main, "-o", program], check=True)
+        subprocess.run([COMPILER, "-std=c++23", f"-I{ROOT}", unit, main, "-o", program], check=True)
         return {bug: int(subprocess.check_output([program], env={"BUG": bug}))
                 for bug in ["", *BUGS]}
 

@@ -40,9 +40,7 @@ TEST_CASE("reserved space is given back, and leaves no file") {
     {
         auto space = ReservedSpace::take(folder.string(), {1, 100'000});
         REQUIRE(space);
-        auto const size = [&] {
-            return fs::file_size(fs::directory_iterator { folder } -> path());
-        };
+        auto const size = [&] { return fs::file_size(fs::directory_iterator{folder}->path()); };
         CHECK(size() >= 100'001);
         space->give_back(100'000);
         CHECK(size() < 10'000);

@@ -275,7 +275,7 @@ class TestTidy:
         paths = [folder / f"source_{number}.cpp" for number in range(len(texts))]
         for path, text in zip(paths, texts):
             path.write_text(text)
-        return [tidy.Unit([path], ["-std=c++20"]) for path in paths]
+        return [tidy.Unit([path], ["-std=c++23"]) for path in paths]
 
     def test_units_with_equal_names_stay_apart(self, cleanup):
         first, second, third = self.units(cleanup, "struct Row {};", "struct Row {};",

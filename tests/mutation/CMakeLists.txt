@@ -21,7 +21,7 @@ function(brokersim_with_switches name)
     set(script ${CMAKE_CURRENT_FUNCTION_LIST_DIR}/instrument.py)
     add_custom_command(OUTPUT ${copies} mutations.json
         COMMAND ${BROKERSIM_CLANG_PYTHON} ${script} ${PROJECT_SOURCE_DIR}
-                ${CMAKE_CURRENT_BINARY_DIR} ${ARGN}
+                ${BROKERSIM_GCC_FOLDER} ${CMAKE_CURRENT_BINARY_DIR} ${ARGN}
         DEPENDS ${script} ${ARGN} VERBATIM)
     add_library(${name} OBJECT EXCLUDE_FROM_ALL ${copies})
     target_link_libraries(${name} PRIVATE brokersim::run)

@@ -1,6 +1,6 @@
 """Copies sources with a switch for each small mistake that they could contain.
 
-  instrument.py ROOT OUT SOURCE...
+  instrument.py ROOT GCC_FOLDER OUT SOURCE...
 
 The sources of a folder become OUT/FOLDER.cpp, and OUT/mutations.json lists the mutations:
 
@@ -8,7 +8,8 @@ The sources of a folder become OUT/FOLDER.cpp, and OUT/mutations.json lists the 
   true   the condition of an `if` or of `?:` always holds; or an operand of && is left out
   false  it never holds; or an operand of || is left out
 
-Macros such as CHECK, probes, metrics and constant expressions stay as they are.
+Macros such as CHECK, probes, metrics and constant expressions stay as they are. GCC_FOLDER holds the
+standard library.
 """
 
 import itertools
@@ -117,10 +118,11 @@ class Source:
         return f'#line 1 "{name}"\n'.encode() + text
 
 
-def parse(root, paths):
+def parse(root, gcc_folder, paths):
     sources = {str(path): Source(path) for path in paths}
     includes = "".join(f'#include "{path}"\n' for path in paths)
-    unit = Index.create().parse("unit.cpp", ["-std=c++20", f"-I{root}"], [("unit.cpp", includes)],
+    options = ["-std=c++23", f"-I{root}", f"--gcc-install-dir={gcc_folder}"]
+    unit = Index.create().parse("unit.cpp", options, [("unit.cpp", includes)],
                                 TranslationUnit.PARSE_DETAILED_PROCESSING_RECORD)
     for diagnostic in unit.diagnostics:
         if diagnostic.severity >= Diagnostic.Error:
@@ -134,11 +136,11 @@ def parse(root, paths):
     return sources.values()
 
 
-def main(root, out, *paths):
+def main(root, gcc_folder, out, *paths):
     mutations = []
     for folder, group in itertools.groupby(sorted(paths), lambda path: path.parent):
         texts = [source.with_switches(str(source.path.relative_to(root)), mutations)
-                 for source in parse(root, list(group))]
+                 for source in parse(root, gcc_folder, list(group))]
         (out / f"{folder.name}.cpp").write_bytes(
             b'#include "tests/mutation/mutations.h"\n' + b"".join(texts))
     with (out / f"{paths[0].parent.name}.cpp").open("a") as copy:

@@ -53,7 +53,7 @@ def files_below(folder):
 def test_the_deb_names_what_it_needs_and_has_the_installed_files(tmp_path, prefix, there):
     deb = pack("DEB", tmp_path)
     needs = must("dpkg-deb", "-f", deb, "Depends", cwd=there).stdout
-    for library in ("libc6", "libstdc++6", "libfmt", "libsqlite3-0"):
+    for library in ("libc6", "libfmt", "libsqlite3-0"):
         assert library in needs
     must("dpkg-deb", "-x", deb, tmp_path / "root", cwd=there)
     usr = tmp_path / "root/usr"

@@ -5,7 +5,7 @@ import pytest
 from environment import ROOT
 from installing import cmake, install, must
 
-FETCHING = """cmake_minimum_required(VERSION 3.25)
+FETCHING = """cmake_minimum_required(VERSION 4.4)
 project(fetching LANGUAGES CXX)
 include(FetchContent)
 FetchContent_Declare(brokersim GIT_REPOSITORY file://{source} GIT_TAG {commit})
@@ -13,7 +13,7 @@ FetchContent_MakeAvailable(brokersim)
 add_executable(fetching main.cpp)
 target_link_libraries(fetching PRIVATE brokersim::sim)
 """
-FINDING = """cmake_minimum_required(VERSION 3.25)
+FINDING = """cmake_minimum_required(VERSION 4.4)
 project(finding LANGUAGES CXX)
 find_package(brokersim 0.1 REQUIRED)
 add_executable(finding main.cpp)

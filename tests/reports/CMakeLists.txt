@@ -4,8 +4,6 @@ add_library(reference_judge STATIC
 target_link_libraries(reference_judge PUBLIC brokersim::reports)
 target_precompile_headers(reference_judge REUSE_FROM broker_base)
 brokersim_compile_fast(reference_judge)
-# g++ 12 warns wrongly about uninitialised values in std::optional and nlohmann iterators.
-target_compile_options(reference_judge PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)
 
 brokersim_test(test_reports
     SOURCES history_generator.cpp legal_history.cpp group_model.cpp judge_groups_test.cpp

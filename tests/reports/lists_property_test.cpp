@@ -124,7 +124,7 @@ void for_each_run(Test test) {
     }
 }
 
-std::string result_of(const tl::expected<ListVerdict, Question>& outcome) {
+std::string result_of(const std::expected<ListVerdict, Question>& outcome) {
     return outcome ? std::string{verdict_name(outcome->judgement.verdict)} : outcome.error().text;
 }
 

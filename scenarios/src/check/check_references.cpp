@@ -34,7 +34,7 @@ bool is_repro_of(const std::string& repro, const Scenario& scenario) {
     if (scenario.name.find('@') != std::string::npos) {
         return true;
     }
-    tl::expected<Text, std::string> const read = text_of_file(repro);
+    std::expected<Text, std::string> const read = text_of_file(repro);
     return read && read->text.find(fmt::format("\"{:016x}\"", scenario.hash)) != std::string::npos;
 }
 

@@ -167,7 +167,7 @@ public:
         if (text) {
             findings_.files[file].text = *text;
         } else {
-            tl::expected<Text, std::string> read = text_of_file(path);
+            std::expected<Text, std::string> read = text_of_file(path);
             if (!read) {
                 findings_.error({.file = file}, "", "SCN213", "the file cannot be read",
                                 std::move(read.error()));
@@ -337,9 +337,9 @@ bool is_file(const std::string& path) {
     return fs::is_regular_file(path, ignored);
 }
 
-tl::expected<Text, std::string> text_of_file(const std::string& path) {
+std::expected<Text, std::string> text_of_file(const std::string& path) {
     if (!is_file(path)) {
-        return tl::unexpected(std::string{"there is no such file"});
+        return std::unexpected(std::string{"there is no such file"});
     }
     // One byte more than allowed, so that the JSON reader detects that the file is too long.
     return read_text(path, max_document_bytes + 1);

@@ -33,7 +33,7 @@ std::string path_written_in(const std::string& from, const std::string& path);
 bool is_file(const std::string& path);
 
 /// Returns the text of a file, cut just above the size limit. Errors: why it cannot be read.
-tl::expected<Text, std::string> text_of_file(const std::string& path);
+std::expected<Text, std::string> text_of_file(const std::string& path);
 
 std::string file_name_of(const std::string& path);
 /// The file name without folder and extension.

@@ -33,7 +33,7 @@ bool is_scenario(const fs::path& path) {
         return false;
     }
     constexpr std::size_t enough = 4096;
-    tl::expected<Text, std::string> const begin = read_text(path.string(), enough);
+    std::expected<Text, std::string> const begin = read_text(path.string(), enough);
     return !begin || describe(kind_of(begin->text)).empty();
 }
 

@@ -157,7 +157,7 @@ Span ObjectReader::span(std::string_view key) const {
 
 std::optional<std::int64_t> ObjectReader::scalar(const KeyRow& row, const JsonValue& value,
                                                  const std::string& at) {
-    tl::expected<std::int64_t, ValueError> read = read_scalar(row, value);
+    std::expected<std::int64_t, ValueError> read = read_scalar(row, value);
     if (read) {
         return *read;
     }

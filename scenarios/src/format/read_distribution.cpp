@@ -141,7 +141,7 @@ std::optional<Distribution> ObjectReader::read_choice(const KeyRow& row, const J
         bool good =
             weights->is(JsonValue::Kind::list) && weights->items.size() == values.items.size();
         for (const JsonValue& item : weights->items) {
-            tl::expected<std::int64_t, ValueError> const read = read_scalar(weight, item);
+            std::expected<std::int64_t, ValueError> const read = read_scalar(weight, item);
             good = good && read.has_value();
             numbered_weights.push_back(read ? static_cast<std::uint32_t>(*read) : 0U);
         }

@@ -23,7 +23,7 @@ std::string write_settle(const Writing& out, const RunSpec& run) {
 }
 
 std::optional<std::uint64_t> seed_at(Reading& in, const JsonValue& value, std::string pointer) {
-    tl::expected<std::uint64_t, ValueError> read = read_seed(value);
+    std::expected<std::uint64_t, ValueError> read = read_seed(value);
     if (!read) {
         in.findings().add(value.span, std::move(pointer), std::move(read.error()));
         return std::nullopt;

@@ -13,11 +13,11 @@ namespace brokersim {
 namespace {
 
 __extension__ using Wide = __int128;
-using Outcome = tl::expected<std::int64_t, ValueError>;
+using Outcome = std::expected<std::int64_t, ValueError>;
 
-tl::unexpected<ValueError> wrong(std::string code, std::string message, std::string help = "",
-                                 std::string replacement = "") {
-    return tl::unexpected<ValueError>{
+std::unexpected<ValueError> wrong(std::string code, std::string message, std::string help = "",
+                                  std::string replacement = "") {
+    return std::unexpected<ValueError>{
         {std::move(code), std::move(message), std::move(help), std::move(replacement)}};
 }
 
@@ -378,7 +378,7 @@ Outcome read_scalar(const KeyRow& row, const JsonValue& value) {
     return wrong_type(row, value);
 }
 
-tl::expected<std::uint64_t, ValueError> read_seed(const JsonValue& value) {
+std::expected<std::uint64_t, ValueError> read_seed(const JsonValue& value) {
     if (!value.is(JsonValue::Kind::string)) {
         bool const bare = value.is(JsonValue::Kind::number) && is_plain_integer(value.text);
         return wrong("SCN021",

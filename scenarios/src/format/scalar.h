@@ -7,9 +7,8 @@
 #include "scenarios/src/format/keys.h"
 #include "scenarios/src/syntax/json_reader.h"
 
-#include <tl/expected.hpp>
-
 #include <cstdint>
+#include <expected>
 #include <string>
 
 namespace brokersim {
@@ -24,10 +23,10 @@ struct ValueError {
 
 /// Converts `value` to a number according to `row`, and checks its range. Errors: SCN004, 011, 012,
 /// 014, 017, 018, 019, 021.
-tl::expected<std::int64_t, ValueError> read_scalar(const KeyRow& row, const JsonValue& value);
+std::expected<std::int64_t, ValueError> read_scalar(const KeyRow& row, const JsonValue& value);
 
 /// Reads a seed: "42" or "0x2a".
-tl::expected<std::uint64_t, ValueError> read_seed(const JsonValue& value);
+std::expected<std::uint64_t, ValueError> read_seed(const JsonValue& value);
 
 /// Writes a number in the shortest exact form of its type: 1500 ms as "1500ms".
 std::string write_scalar(const KeyRow& row, std::int64_t value);

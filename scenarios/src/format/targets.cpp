@@ -76,13 +76,13 @@ std::optional<std::uint32_t> small_number(std::string_view text, bool zero) {
 
 /// Returns the dense id of "topic/index": partitions are numbered over all topics, in order. The id
 /// must be the same in every run, so every earlier topic must have a fixed number of partitions.
-tl::expected<std::uint32_t, ValueError> partition_of(std::string_view text,
-                                                     const std::vector<TopicSpec>& topics) {
+std::expected<std::uint32_t, ValueError> partition_of(std::string_view text,
+                                                      const std::vector<TopicSpec>& topics) {
     std::size_t const slash = text.rfind('/');
     std::optional<std::uint32_t> const index =
         slash == std::string_view::npos ? std::nullopt : small_number(text.substr(slash + 1), true);
     if (!index) {
-        return tl::unexpected<ValueError>{
+        return std::unexpected<ValueError>{
             {"SCN203", fmt::format("\"{}\" is not a partition", std::string{text}),
              topics.empty() ? ""
                             : fmt::format("write topic/number, such as {}/0", topics[0].name)}};
@@ -101,7 +101,7 @@ tl::expected<std::uint32_t, ValueError> partition_of(std::string_view text,
             continue;
         }
         if (first < 0) {
-            return tl::unexpected<ValueError>{
+            return std::unexpected<ValueError>{
                 {"SCN203",
                  fmt::format("partitions of \"{}\" have no fixed id, because an earlier topic has "
                              "a random number of partitions",
@@ -109,7 +109,7 @@ tl::expected<std::uint32_t, ValueError> partition_of(std::string_view text,
                  "put it before topics with a random number of partitions"}};
         }
         if (*index >= spec.partitions.smallest()) {
-            return tl::unexpected<ValueError>{
+            return std::unexpected<ValueError>{
                 {"SCN203", fmt::format("topic \"{}\" has no partition {}: it may have only {}",
                                        spec.name, *index, spec.partitions.smallest())}};
         }
@@ -117,7 +117,7 @@ tl::expected<std::uint32_t, ValueError> partition_of(std::string_view text,
     }
     if (topic == offsets_topic_name && *index == 0) {  // check_consumer_groups() requires members
         if (first < 0) {
-            return tl::unexpected<ValueError>{
+            return std::unexpected<ValueError>{
                 {"SCN203",
                  "the partition of offsets has no fixed id, because a topic has a random number of "
                  "partitions",
@@ -126,9 +126,9 @@ tl::expected<std::uint32_t, ValueError> partition_of(std::string_view text,
         return static_cast<std::uint32_t>(first);
     }
     std::optional<std::string> const near = nearest(topic, names);
-    return tl::unexpected<ValueError>{{"SCN203",
-                                       fmt::format("unknown topic \"{}\"", std::string{topic}),
-                                       near ? fmt::format("did you mean \"{}\"?", *near) : ""}};
+    return std::unexpected<ValueError>{{"SCN203",
+                                        fmt::format("unknown topic \"{}\"", std::string{topic}),
+                                        near ? fmt::format("did you mean \"{}\"?", *near) : ""}};
 }
 
 std::string_view example_argument(std::string_view role) {
@@ -138,14 +138,14 @@ std::string_view example_argument(std::string_view role) {
     return role == "same" ? "id" : role == "client" ? "p1" : "orders/0";
 }
 
-tl::expected<Target, ValueError> parse_group_target(TargetKind kind, std::string_view argument) {
+std::expected<Target, ValueError> parse_group_target(TargetKind kind, std::string_view argument) {
     std::size_t const slash = argument.find('/');
     if (slash == std::string_view::npos) {
         return group_target(kind, argument);
     }
     std::optional<std::uint32_t> const number = small_number(argument.substr(slash + 1), false);
     if (kind != TargetKind::member || !number) {
-        return tl::unexpected<ValueError>{
+        return std::unexpected<ValueError>{
             {"SCN011",
              fmt::format("{} is not a {}", quote_json(argument),
                          kind == TargetKind::member ? "member" : "group"),
@@ -155,7 +155,7 @@ tl::expected<Target, ValueError> parse_group_target(TargetKind kind, std::string
     return group_target(kind, argument.substr(0, slash), *number);
 }
 
-tl::unexpected<ValueError> unknown_target(std::string_view text) {
+std::unexpected<ValueError> unknown_target(std::string_view text) {
     std::vector<Candidate> candidates;
     for (const TargetWord& entry : bare_words) {
         candidates.push_back({entry.word});
@@ -175,12 +175,12 @@ tl::unexpected<ValueError> unknown_target(std::string_view text) {
     } else if (near) {
         help = fmt::format("write \"{}({})\"", *near, example_argument(*near));
     }
-    return tl::unexpected<ValueError>{
+    return std::unexpected<ValueError>{
         {"SCN011", fmt::format("unknown target {}", quote_json(text)), std::move(help)}};
 }
 
-tl::expected<Target, ValueError> parse_target(std::string_view text,
-                                              const std::vector<TopicSpec>& topics) {
+std::expected<Target, ValueError> parse_target(std::string_view text,
+                                               const std::vector<TopicSpec>& topics) {
     Target target;
     target.text = std::string{text};
     for (const TargetWord& entry : bare_words) {
@@ -216,7 +216,7 @@ tl::expected<Target, ValueError> parse_target(std::string_view text,
         if (role.kind == TargetKind::client) {
             std::optional<std::uint32_t> const number = small_number(argument.substr(1), false);
             if (!number || (argument[0] != 'p' && argument[0] != 'c')) {
-                return tl::unexpected<ValueError>{
+                return std::unexpected<ValueError>{
                     {"SCN011", fmt::format("unknown client \"{}\"", std::string{argument}),
                      "write client(p1) for the first producer, client(c1) for the first consumer"}};
             }
@@ -224,9 +224,9 @@ tl::expected<Target, ValueError> parse_target(std::string_view text,
             target.number = *number;
             return target;
         }
-        tl::expected<std::uint32_t, ValueError> const partition = partition_of(argument, topics);
+        std::expected<std::uint32_t, ValueError> const partition = partition_of(argument, topics);
         if (!partition) {
-            return tl::unexpected<ValueError>{partition.error()};
+            return std::unexpected<ValueError>{partition.error()};
         }
         target.partition = *partition;
         return target;
@@ -254,7 +254,7 @@ std::optional<Target> read_target(Findings& findings, const JsonValue& value,
             fmt::format("expected a target such as \"n1\", not {}", describe(value.kind)));
         return std::nullopt;
     }
-    tl::expected<Target, ValueError> target = parse_target(value.text, topics);
+    std::expected<Target, ValueError> target = parse_target(value.text, topics);
     if (!target) {
         // If the topics have errors, an unknown partition may be a consequence, so it is not
         // reported.

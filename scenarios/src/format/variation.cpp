@@ -53,17 +53,17 @@ std::string write_variation(const Variation& variation) {
     return text;
 }
 
-tl::expected<Variation, std::string> read_variation(std::string_view text) {
+std::expected<Variation, std::string> read_variation(std::string_view text) {
     Variation variation;
     for (bool has_more = !text.empty(); has_more;) {
         has_more = text.find('+') != std::string_view::npos;
         std::optional<VariationStep> const step = read_variation_step(take_until('+', text));
         if (!step) {
-            return tl::unexpected(fmt::format(
+            return std::unexpected(fmt::format(
                 "step {} of the variation is not KIND:MICROSECONDS:SEED", variation.size() + 1));
         }
         if (variation.size() == variation_steps_max) {
-            return tl::unexpected(
+            return std::unexpected(
                 fmt::format("a variation has at most {} steps", variation_steps_max));
         }
         variation.push_back(*step);

@@ -6,9 +6,8 @@
 
 #include "broker_core/base/time.h"
 
-#include <tl/expected.hpp>
-
 #include <cstdint>
+#include <expected>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -38,6 +37,6 @@ inline constexpr std::size_t variation_steps_max = 16;
 /// Empty for no steps.
 [[nodiscard]] std::string write_variation(const Variation& variation);
 /// The error is a message for the user.
-[[nodiscard]] tl::expected<Variation, std::string> read_variation(std::string_view text);
+[[nodiscard]] std::expected<Variation, std::string> read_variation(std::string_view text);
 
 }  // namespace brokersim

@@ -8,18 +8,18 @@
 
 namespace brokersim {
 
-tl::expected<Scenario*, std::string> ScenarioCache::get(const std::string& path) {
+std::expected<Scenario*, std::string> ScenarioCache::get(const std::string& path) {
     ChildPath child = split_child(path);
     auto variation = read_variation(take_path_option(child.suffix, variation_mark));
     if (!variation) {
-        return tl::unexpected(variation.error() + "\n");
+        return std::unexpected(variation.error() + "\n");
     }
     std::string const plain = child.suffix.empty() ? child.path : child.path + "@" + child.suffix;
     auto at = entries_.find(plain);
     if (at == entries_.end()) {
         ParseOutcome outcome = parse_scenario(plain);
         if (!outcome.scenario) {
-            return tl::unexpected(render_text(outcome.diagnostics, 1));
+            return std::unexpected(render_text(outcome.diagnostics, 1));
         }
         Variation own = outcome.scenario->run.variation;
         at = entries_.emplace(plain, Entry{std::move(*outcome.scenario), std::move(own)}).first;

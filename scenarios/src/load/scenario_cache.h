@@ -3,8 +3,7 @@
 
 #include "scenarios/src/format/scenario.h"
 
-#include <tl/expected.hpp>
-
+#include <expected>
 #include <map>
 #include <string>
 
@@ -14,7 +13,7 @@ class ScenarioCache {
 public:
     /// The scenario with the variation that `path` names, valid until the next call. It keeps the
     /// hash of its file. The error is a message for the user.
-    [[nodiscard]] tl::expected<Scenario*, std::string> get(const std::string& path);
+    [[nodiscard]] std::expected<Scenario*, std::string> get(const std::string& path);
 
 private:
     struct Entry {

@@ -1,5 +1,5 @@
 # The tools on a small sample: the broker with switches takes two minutes to compile.
-brokersim_pytest(SECOND_TIER TARGETS sample_search PACKAGES clang-19 python3-clang-19)
+brokersim_pytest(SECOND_TIER TARGETS sample_search PACKAGES clang-22 python3-clang-22)
 if(NOT BROKERSIM_CLANG_PYTHON)
     return()
 endif()

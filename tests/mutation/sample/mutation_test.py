@@ -13,7 +13,7 @@ COMMAND = [sys.executable, ROOT / "tests/mutation/mutate.py", SAMPLE, "--seeds",
 
 def mutate(*arguments):
     if not (SAMPLE / "mutation_search").exists():
-        missing("python3-clang-19")
+        missing("python3-clang-22")
     return subprocess.run([*COMMAND, *arguments], capture_output=True, text=True, timeout=100)
 
 

@@ -18,7 +18,7 @@ LogRecording recorded(const std::string& name, std::uint64_t seed,
     REQUIRE(outcome.scenario);
     RunConfig config = draw_run(*outcome.scenario, seed);
     config.tuning.wal.durability = durability;
-    tl::expected<LogRecording, std::string> recording = record_log(config);
+    std::expected<LogRecording, std::string> recording = record_log(config);
     INFO((recording ? std::string{} : recording.error()));
     REQUIRE(recording);
     return std::move(*recording);

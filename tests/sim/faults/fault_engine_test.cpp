@@ -20,7 +20,7 @@ Scenario with_script(const std::string& script, const std::string& more = "") {
             script + "]" + more + "}}");
 }
 
-const FaultLine& fault_of(const RunResult& run, const std::string& id) {
+const FaultLine& fault_of(const RunResult& run, std::string_view id) {
     auto const it = std::find_if(run.faults.begin(), run.faults.end(),
                                  [&](const FaultLine& line) { return line.id == id; });
     REQUIRE(it != run.faults.end());
