@@ -1,6 +1,7 @@
 // Asks for the start and end offsets of each partition, then reads at least up to the end.
 #include "sim/live/final_read.h"
 
+#include "sim/live/is_ready.h"
 #include "sim/live/live_clients.h"
 #include "sim/live/proxies.h"
 
@@ -94,7 +95,7 @@ bool FinalRead::work() {
         }
         if (!partition.ends.valid()) {
             ask(i);
-        } else if (partition.ends.wait_for(std::chrono::seconds{0}) == std::future_status::ready) {
+        } else if (is_ready(partition.ends)) {
             start(i, partition.ends.get());
         }
     }

@@ -5,6 +5,7 @@
 #include "sim/harness/scenario_files.h"
 #include "sim/live/broker_socket.h"
 #include "sim/live/host_name.h"
+#include "sim/live/is_ready.h"
 #include "sim/live/kafka.h"
 #include "sim/live/live_error.h"
 
@@ -86,11 +87,6 @@ std::unique_ptr<BrokerSocket> ask_paused(const BrokerAddress& broker) {
     auto socket = std::make_unique<BrokerSocket>(broker);
     socket->ask();
     return socket;
-}
-
-template <class T>
-bool is_ready(const std::future<T>& future) {
-    return future.valid() && future.wait_for(std::chrono::seconds{0}) == std::future_status::ready;
 }
 
 }  // namespace

@@ -2,11 +2,11 @@
 #include "sim/live/live_group_admin.h"
 
 #include "sim/faults/fault_engine.h"
+#include "sim/live/is_ready.h"
 
 #include <fmt/core.h>
 
 #include <array>
-#include <chrono>
 #include <utility>
 
 namespace brokersim {
@@ -37,7 +37,7 @@ void LiveGroupAdmin::begin(std::uint32_t element, std::uint32_t group, GroupActi
 
 void LiveGroupAdmin::work() {
     std::erase_if(calls_, [this](Call& call) {
-        if (call.outcome.wait_for(std::chrono::seconds{0}) != std::future_status::ready) {
+        if (!is_ready(call.outcome)) {
             return false;
         }
         AdminOutcome const outcome = call.outcome.get();
@@ -61,10 +61,16 @@ void LiveGroupAdmin::work() {
 bool LiveGroupAdmin::read_final_offsets() {
     for (; groups_read_ < setting_.config.groups.size(); ++groups_read_) {
         std::uint32_t const group = groups_read_;
-        auto const fetched = groups_.coordinator_of(group)
-                                 ? fetch_offsets(BrokerSocket{groups_.address_of(group)},
-                                                 groups_.name_of(group), setting_.topics)
-                                 : std::nullopt;
+        if (!fetching_.valid()) {
+            if (!groups_.coordinator_of(group)) {
+                return false;
+            }
+            fetching_ =
+                std::async(std::launch::async, [this, group, to = groups_.address_of(group)] {
+                    return fetch_offsets(BrokerSocket{to}, groups_.name_of(group), setting_.topics);
+                });
+        }
+        auto const fetched = is_ready(fetching_) ? fetching_.get() : std::nullopt;
         if (!fetched) {
             return false;
         }

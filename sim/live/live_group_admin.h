@@ -9,6 +9,7 @@
 #include <cstdint>
 #include <future>
 #include <list>
+#include <optional>
 #include <vector>
 
 namespace brokersim {
@@ -30,7 +31,6 @@ public:
     void work();
     [[nodiscard]] bool is_busy() const { return !calls_.empty(); }
     /// Records the offsets of the groups that have not told them yet, and returns whether all have.
-    /// Blocks.
     bool read_final_offsets();
 
 private:
@@ -49,6 +49,7 @@ private:
     FaultEngine& faults_;
     std::list<Call> calls_;
     std::uint32_t groups_read_ = 0;
+    std::future<std::optional<std::vector<std::int64_t>>> fetching_;
 };
 
 }  // namespace brokersim
