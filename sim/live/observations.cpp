@@ -181,6 +181,11 @@ reports::SendFields Observations::fields_of(const Seen& sent) const {
     fields.idempotent = producer.idempotent ? reports::Choice::yes : reports::Choice::no;
     fields.max_copies = producer.idempotent ? producer.bounds.epochs_max(sent.sequence)
                                             : producer.bounds.attempts_max(sent.sequence);
+    // A message keeps its place in its producer's order unless it was given up or renumbered.
+    if (producer.idempotent && fields.max_copies == 1 &&
+        producer.bounds.outcome(sent.sequence) == OpType::ok) {
+        fields.sequence = sent.sequence;
+    }
     return fields;
 }
 

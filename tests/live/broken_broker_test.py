@@ -20,7 +20,6 @@ FETCH, OFFSET_COMMIT, SYNC_GROUP, DELETE_GROUPS = 1, 8, 14, 42
 MESSAGE_TOO_LARGE = 10
 STRUCK = 8  # the offset at which most brokers misbehave
 VALUE_BYTES = 32
-FINAL_READER = b"brokersim-2"  # after one producer and one consumer or member
 
 
 def client_of(request):
@@ -48,7 +47,7 @@ class Broker:
     partitions, workload, script = 1, {}, ()
 
     def __init__(self):
-        self.produced, self.held = -1, None
+        self.produced, self.held, self.consumer = -1, None, None
 
     def relay(self, request, ask):
         if request.api == PRODUCE:
@@ -56,8 +55,10 @@ class Broker:
             step = self.strike if self.produced == STRUCK else self.store
             return step(request, Produce(request), ask)
         if request.api == FETCH:
+            self.consumer = self.consumer or client_of(request)  # the final read comes later
+            is_final = client_of(request) != self.consumer
             return rewrite_fetch(request, ask(request.frame),
-                                 lambda batches: self.serve(client_of(request), batches))
+                                 lambda batches: self.serve(is_final, batches))
         return self.coordinate(request, ask)
 
     def store(self, request, produce, ask):
@@ -66,7 +67,7 @@ class Broker:
     def strike(self, request, produce, ask):
         return self.store(request, produce, ask)
 
-    def serve(self, client, batches):
+    def serve(self, is_final, batches):
         return batches
 
     def coordinate(self, request, ask):
@@ -134,7 +135,7 @@ class SwapsTwoBatches(Broker):
 
 
 class FlipsABit(Broker):
-    def serve(self, client, batches):
+    def serve(self, is_final, batches):
         if self.held or not batches or offset_of(batches[0]) < STRUCK:
             return batches
         self.held = True
@@ -142,27 +143,26 @@ class FlipsABit(Broker):
 
 
 class ShowsAnotherRecord(Broker):
-    def serve(self, client, batches):
-        return [renumbered(batch, -1) if offset_of(batch) == STRUCK and client != FINAL_READER
+    def serve(self, is_final, batches):
+        return [renumbered(batch, -1) if offset_of(batch) == STRUCK and not is_final
                 else batch for batch in batches]
 
 
 class ServesBackwards(Broker):
-    def serve(self, client, batches):
-        if client == FINAL_READER or not batches or offset_of(batches[0]) != STRUCK:
+    def serve(self, is_final, batches):
+        if is_final or not batches or offset_of(batches[0]) != STRUCK:
             return batches
         return batches[1::-1] if len(batches) > 1 else []
 
 
 class SkipsARecord(Broker):
-    def serve(self, client, batches):
-        return [each for each in batches if offset_of(each) != STRUCK or client == FINAL_READER]
+    def serve(self, is_final, batches):
+        return [each for each in batches if offset_of(each) != STRUCK or is_final]
 
 
 class ForgetsARecord(Broker):
-    def serve(self, client, batches):
-        return [each for each in batches
-                if offset_of(each) != STRUCK or client != FINAL_READER]
+    def serve(self, is_final, batches):
+        return [each for each in batches if offset_of(each) != STRUCK or not is_final]
 
 
 GROUP = {"group": "billing", "session_timeout": "2s", "max_poll_interval": "2s",
