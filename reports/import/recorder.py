@@ -402,7 +402,9 @@ def consuming(brokers: str, topic: str, group: str, members: int) -> Iterator[No
 
 def main(brokers: str, topic: str, count: str, group: str = "", members: str = "2") -> None:
     begin()
-    client = connect(KafkaProducer, brokers, acks="all", retries=5)
+    # Retries outlast the delivery timeout: kafka-python 2.3 leaves a batch open until then if a
+    # broken connection ends its last attempt.
+    client = connect(KafkaProducer, brokers, acks="all", retries=2000)
     partitions = sorted(client.partitions_for(topic))
     old = ends(brokers, topic)
     run = uuid.uuid4().hex[:8]  # tells these messages from those of other runs
