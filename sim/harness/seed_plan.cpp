@@ -122,10 +122,6 @@ SeedPlan::SeedPlan(const reports::Manifest& manifest)
     }
 }
 
-std::uint64_t SeedPlan::seed_of(std::uint64_t campaign_seed, std::uint64_t k) {
-    return broker::mix64(broker::mix64(campaign_seed) + k);
-}
-
 std::optional<std::size_t> SeedPlan::opened_by(std::uint64_t chunk) const {
     auto const begun = static_cast<std::size_t>(std::ranges::upper_bound(first_chunks_, chunk) -
                                                 first_chunks_.begin());

@@ -15,6 +15,7 @@
 // The order in which it runs them is not part of the plan: see campaign/chunk_order.h.
 #pragma once
 
+#include "broker_core/base/hash.h"
 #include "reports/results/results.h"
 
 #include <cstdint>
@@ -64,7 +65,9 @@ public:
     }
     /// The number of seeds in the opening chunks of a scenario.
     [[nodiscard]] std::uint64_t opening_seeds(std::size_t scenario) const;
-    [[nodiscard]] static std::uint64_t seed_of(std::uint64_t campaign_seed, std::uint64_t k);
+    [[nodiscard]] static std::uint64_t seed_of(std::uint64_t campaign_seed, std::uint64_t k) {
+        return broker::mix64(broker::mix64(campaign_seed) + k);
+    }
     /// Whether seed number k comes from the seed list in its scenario's file.
     [[nodiscard]] bool is_listed(std::uint64_t k) const;
     /// The seed that this campaign plays as number k.

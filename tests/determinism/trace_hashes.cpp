@@ -1,11 +1,11 @@
 // Prints the hashes that determinism.sh compares between builds. Unlike brokersim, it links only
 // what takes part in a run, so another compiler builds it in three quarters of the time.
 //
-// usage: trace_hashes run SCENARIO FIRST_SEED SEEDS
+// usage: trace_hashes run SCENARIO SEED SEEDS
 //        trace_hashes enumerate SCENARIO SEED none|shaped
-#include "broker_core/base/hash.h"
 #include "scenarios/src/load/parser.h"
 #include "sim/enumerate/enumeration.h"
+#include "sim/harness/seed_plan.h"
 #include "sim/run/run.h"
 
 #include <fmt/core.h>
@@ -17,9 +17,9 @@ namespace {
 
 using namespace brokersim;
 
-void print_runs(const Scenario& scenario, std::uint64_t first, std::uint64_t count) {
+void print_runs(const Scenario& scenario, std::uint64_t seed, std::uint64_t count) {
     for (std::uint64_t k = 0; k < count; ++k) {
-        RunResult const result = run_once(scenario, broker::mix64(first + k));
+        RunResult const result = run_once(scenario, SeedPlan::seed_of(seed, k));
         fmt::print("{} {:#x} {:016x} {} {}\n", scenario.name, result.seed, result.trace_hash,
                    result.events, name_of(result.verdict));
     }
