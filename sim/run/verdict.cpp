@@ -297,21 +297,23 @@ void decide(RunResult& result, const Ending& ending) {
 void withhold_pass(const ExpectSpec& expect, RunResult& result) {
     const reports::Sums& sums = result.judgement.sums;
     for (const auto& [property, count, what] :
-         {std::tuple{"no_lost_acks", sums.excused, "acknowledged messages are lost"},
-          std::tuple{"no_duplicates", sums.extra_legal, "copies too many are stored"}}) {
+         {std::tuple{"no_lost_acks", sums.excused, "lost messages"},
+          std::tuple{"no_duplicates", sums.extra_legal, "duplicates"}}) {
         if (count > 0 && std::ranges::count(expect.holds, property) > 0 &&
             result.verdict == RunVerdict::pass) {
             result.verdict = RunVerdict::inconclusive;
             result.is_excused = true;
-            result.inconclusive_reasons.push_back(
-                fmt::format("`holds` names {}, but {} {}, which the settings or the damage excuse",
-                            property, count, what));
+            result.inconclusive_reasons.push_back(fmt::format(
+                "`holds` names {}, but the settings or the damage excuse {}", property, what));
         }
     }
 }
 
 void complete_header(const Scenario& scenario, std::uint64_t seed, const RunConfig& config,
                      reports::History& history) {
+    // Otherwise `check` would infer gaps in the recording, and excuse what the run's judge did not.
+    constexpr reports::Choice known = reports::Choice::no;
+    history.config.unknown = {known, known, known, known};
     history.header.scenario = scenario.name;
     history.header.seed = fmt::format("{:#x}", seed);
     history.header.recorder = "brokersim";

@@ -150,9 +150,11 @@ class ShowsAnotherRecord(Broker):
 
 class ServesBackwards(Broker):
     def serve(self, is_final, batches):
-        if is_final or not batches or offset_of(batches[0]) != STRUCK:
+        offsets = list(map(offset_of, batches))
+        if is_final or STRUCK not in offsets:
             return batches
-        return batches[1::-1] if len(batches) > 1 else []
+        at = offsets.index(STRUCK)
+        return batches[:at] + (batches[at:][::-1] if batches[at + 1:] else [])
 
 
 class SkipsARecord(Broker):
