@@ -30,7 +30,7 @@ def test_crowded_workers(tmp_path):
             "format": 1, "name": f"run-{number}", "why": "A test.", "extends": "base-three-brokers",
             "workload": {"messages": 9000 + number, "rate": "2000/s"},
             "run": {"seeds": {"count": 1}}}))
-    done = campaign(tmp_path / "crowded", "--seeds", 1, "--seed", 1, "--timeout", "1s", "-j",
+    done = campaign(tmp_path / "crowded", "--seeds", workers, "--seed", 1, "--timeout", "1s", "-j",
                     workers, scenarios=[folder], preexec_fn=use_one_processor)
     assert done.returncode == 0 and summary(tmp_path / "crowded")["passed"] == workers, \
         "waiting for a processor is no hang"

@@ -157,9 +157,11 @@ def test_late_parts(tmp_path):
 
 
 def files_of(folder):
-    """What must not depend on the machines: the results, the report for CI and the findings."""
+    """What must not depend on the machines: the results, the report for CI and the findings.
+    Only the report's times do."""
     paths = [folder / "merged.jsonl", folder / "junit.xml", *(folder / "findings").rglob("*")]
-    return {path.relative_to(folder): path.read_bytes() for path in paths if path.is_file()}
+    return {path.relative_to(folder): re.sub(rb' time="[0-9.]+"', b"", path.read_bytes())
+            for path in paths if path.is_file()}
 
 
 @pytest.mark.second_tier

@@ -86,8 +86,12 @@ def overtaking(folder):
     path.write_text(json.dumps({
         "format": 1, "name": "inferred", "why": "A batch overtakes one that was refused.",
         "extends": "no-batch-overtakes-after-retirement",
-        "cluster": {"strict_unknown_producer": False}}))
-    return path, "--seed", "0xc85e84f460206f76"
+        "cluster": {"strict_unknown_producer": False},
+        "workload": {"producers": 40, "messages": 200, "rate": "1000/s"},
+        "faults": {"random": {"partition": {"every": "100ms"}}}}))
+    lines = run("run", path, "--seeds", "200", "--json").stdout.splitlines()
+    lost = next(line for line in lines if "LOST_ACKED/never_written" in line)
+    return path, "--seed", json.loads(lost)["seed"]
 
 
 @pytest.mark.targets("mutants")
