@@ -123,7 +123,9 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND PROJECT_IS_TOP_LEVEL)
     endif()
 elseif(NOT CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
     # A precompiled header of pcg names __DATE__, in a seed that nothing here uses.
-    target_compile_options(brokersim_flags INTERFACE $<BUILD_INTERFACE:-Wno-pch-date-time>)
+    # RapidCheck uses std::aligned_storage, which C++23 deprecates.
+    target_compile_options(brokersim_flags INTERFACE
+        $<BUILD_INTERFACE:-Wno-pch-date-time> $<BUILD_INTERFACE:-Wno-deprecated-declarations>)
     if(CMAKE_CXX_FLAGS MATCHES "-fsanitize=")
         target_compile_options(brokersim_flags INTERFACE
             "$<BUILD_INTERFACE:-fsanitize-ignorelist=${PROJECT_SOURCE_DIR}/tests/sanitizers.txt>")

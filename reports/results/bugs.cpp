@@ -161,7 +161,7 @@ bool BugMarks::begins_with(const std::string& symptom) const {
 }
 
 std::optional<std::string> BugMarks::symptom_in(const SeedResult& failure) const {
-    std::string const first = first_symptom(failure);
+    std::string first = first_symptom(failure);
     if (begins_with(first)) {
         return first;
     }

@@ -3,6 +3,7 @@
 
 #include "sim/process/exit_code.h"
 
+#include <cstdint>
 #include <memory>
 #include <string>
 #include <vector>

@@ -8,8 +8,8 @@ The sources of a folder become OUT/FOLDER.cpp, and OUT/mutations.json lists the 
   true   the condition of an `if` or of `?:` always holds; or an operand of && is left out
   false  it never holds; or an operand of || is left out
 
-Macros such as CHECK, probes, metrics and constant expressions stay as they are. GCC_FOLDER holds the
-standard library.
+Macros such as CHECK, probes, metrics and constant expressions stay as they are. GCC_FOLDER holds
+the standard library.
 """
 
 import itertools
