@@ -5,6 +5,7 @@
 #include "broker_core/wal/frame.h"
 
 #include <algorithm>
+#include <ranges>
 
 namespace brokersim {
 
@@ -192,11 +193,14 @@ void DiskFiles::spill(SpillFile& file) const {
     page_file_.spill(file);
 }
 
-std::vector<SharedBytes> all_durable_bytes(const DiskFiles& files) {
+std::vector<SharedBytes> media_bytes(const DiskFiles& files, const DiskLies& lies) {
     std::vector<SharedBytes> all;
     all.reserve(files.contents().all().size());
     for (const DiskFile& file : files.contents().all()) {
         all.push_back(file.durable.written);
+    }
+    for (const DiskLies::Lie& lie : lies.told() | std::views::reverse) {
+        all[lie.inode].write(lie.offset, lie.before);
     }
     return all;
 }

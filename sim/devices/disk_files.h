@@ -108,8 +108,9 @@ private:
     std::uint64_t machine_start_ = 1;
 };
 
-/// The durable bytes of every file, by inode; empty for files that were removed.
-[[nodiscard]] std::vector<SharedBytes> all_durable_bytes(const DiskFiles& files);
+/// What the media hold of every file, by inode: its durable bytes, without those about which a sync
+/// has lied.
+[[nodiscard]] std::vector<SharedBytes> media_bytes(const DiskFiles& files, const DiskLies& lies);
 
 /// The total size of all files that the machine sees.
 [[nodiscard]] std::uint64_t image_bytes(const DiskFiles& files);

@@ -60,13 +60,14 @@ class LostWrite final : public DamageWithRestart {
     }
 };
 
-/// Remembers the content of a disk. A while later, one read of a run of sectors returns that old
-/// content.
+/// Remembers what the media of a disk hold. A while later, one read of a run of sectors returns
+/// that old content.
 class StaleRead final : public DamageWithRestart {
 public:
     bool begin(FaultScene& scene) override {
         for (std::uint32_t const host : scene.hosts) {
-            before_.push_back(all_durable_bytes(scene.disks.disk(host).files()));
+            const VirtualDisk& disk = scene.disks.disk(host);
+            before_.push_back(media_bytes(disk.files(), disk.faults().lies));
         }
         scene.stage_in(Duration{scene.random.between(10'000'000, 500'000'000)});
         return !scene.hosts.empty();
@@ -107,7 +108,7 @@ private:
                                                        std::move(old));
         return true;
     }
-    /// The durable bytes of the spot when the fault began.
+    /// What the media held at the spot when the fault began.
     [[nodiscard]] Bytes before(const FaultScene& scene, std::uint32_t host,
                                const Spot& spot) const {
         auto const place =

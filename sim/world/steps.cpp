@@ -201,8 +201,7 @@ void Steps::credit_memory(Host& host) {
         for (const broker::Fact& fact : node.facts()) {
             if (fact.kind == broker::FactKind::deleted) {
                 checks_.publish(ReplicaDeleted{host.number, incarnation, fact.partition});
-            } else if (fact.kind == broker::FactKind::serving && checks_.enabled() &&
-                       !may_have_read_lost_manifest(host, checks_.losses())) {
+            } else if (fact.kind == broker::FactKind::serving && checks_.enabled()) {
                 check_listed(host, setting_.topics, fact.partition, checks_.violations());
             }
         }
