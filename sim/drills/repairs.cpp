@@ -1,4 +1,5 @@
 // R29: --accept-loss and --force-leader, used as the manual says, and against it.
+#include "broker_core/wal/clean_mark.h"
 #include "broker_core/wal/frame.h"
 #include "broker_core/wal/segment_index.h"
 #include "sim/drills/directory_edits.h"
@@ -65,11 +66,17 @@ public:
         if (op.start(files, op.flags()) && op.recover()) {
             op.cluster.run_for(op.a_while() / 2);
             leads_alone_ = op.host().leads(partition);
-            // No broker can miss entries that it never synced, and a kill may leave such entries.
             bool const syncs = op.flags().tuning.wal.durability == broker::Durability::fsync;
+            if (const broker::Replica* const replica = op.host().serving(partition);
+                replica != nullptr && syncs) {
+                promised_ = replica->raft().stable();
+            }
             sound_ = files_ = syncs ? op.stop() : op.stop_gracefully();
             before_ = look_at(op, sound_, partition).value_or(Found{});
             kept_ = before_.end;
+            if (find_file(sound_, broker::wal::clean_mark_name(partition)) != nullptr) {
+                promised_ = before_.end.index;
+            }
         }
         if (before_.needs_votes && op.coin()) {
             // Another replica is far ahead, after a forced election of its own.
@@ -94,7 +101,9 @@ public:
         std::string const how = damage_file(files, name, op_.random);
         std::optional<Found> const found = look_at(op_, files, partition_);
         if (found && !found->is_damaged) {
-            op_.expect(found->end == before_.end, "R29.silent",
+            bool const lacks_only_unsynced =
+                found->end.index >= promised_ && found->end.index < before_.end.index;
+            op_.expect(found->end == before_.end || lacks_only_unsynced, "R29.silent",
                        fmt::format("loses entries and reports no damage after {}", how));
             return false;
         }
@@ -247,6 +256,9 @@ private:
     DiskImage sound_;  // before the damage
     DiskImage files_;  // now
     Found before_;     // in sound_
+    /// The broker has called the entries up to here synced. No broker can miss later ones, which a
+    /// kill or a stop without time may leave.
+    broker::LogIndex promised_;
     bool leads_alone_ = false;
     LogEnd kept_;                              // what the manual promises to keep
     std::optional<broker::Term> logged_term_;  // what the operator has read in the log
