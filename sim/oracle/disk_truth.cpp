@@ -134,8 +134,12 @@ void DiskTruth::file_created(std::uint32_t node, std::uint32_t inode, std::strin
             return;
         }
         if (before) {
-            losses_->gave_up(node, entry.partition, *before,
-                             replica(node, entry.partition).hard_state.floor != Term{});
+            // A recovery may write this file before it stores its floor. So the entries count as
+            // under repair at least until the next stored state, which tells whether they are.
+            losses_->gave_up(node, entry.partition, *before, true);
+            if (replica(node, entry.partition).hard_state.floor == Term{}) {
+                losses_->gave_up(node, entry.partition, *before, false);
+            }
         }
     }
     log.advance(false);
