@@ -65,14 +65,18 @@ OrMisfit<std::string> expand_counts(std::string_view text) {
     return expanded;
 }
 
-/// Removes the borders of a table, and the footer of psql or mysql.
-OrMisfit<std::string> without_frame(std::string_view text) {
+/// Whether it is a border of a table, or the footer of psql or mysql.
+bool is_frame(std::string_view line) {
     static const Pattern frame{R"([+|: -]*--[+|: -]*|\(\d+ rows?\)|\d+ rows? in set.*)"};
+    return frame.is(line);
+}
+
+OrMisfit<std::string> without_frame(std::string_view text) {
     std::string rows;
     std::optional<bool> has_sides;  // decided by the heading
     for (Lines lines{text}; lines.next_raw(); rows += '\n') {
         if (std::string_view const line = trimmed(lines.text());
-            line.size() > 1 && !frame.is(line)) {
+            line.size() > 1 && !is_frame(line)) {
             has_sides = has_sides.value_or(line.starts_with('|') && line.ends_with('|'));
             rows += *has_sides ? line.substr(1, line.size() - 2) : line;
         }
@@ -101,7 +105,7 @@ Parsed parse_as(std::string_view text, const FormatOption& format, const FormatR
     return {std::move(name), std::move(table), std::move(source)};
 }
 
-/// The format that the first lines of a list show: the output of a tool, or CSV with a heading.
+/// The format that the first lines of a list show: the output of a tool, or cells with a heading.
 FormatOption recognised(std::string_view text, const ColumnsOption& columns) {
     constexpr std::size_t titles_max = 9;
     constexpr std::size_t log_lines_max = 200;  // the verifiable tools log their settings first
@@ -120,7 +124,9 @@ FormatOption recognised(std::string_view text, const ColumnsOption& columns) {
             Row const cells = split_line(lines.text(), separator);
             if (columns.is_heading(cells, row) &&
                 (cells.size() > 1 || role_of_name(cells[0]) == Role::value)) {
-                return {"csv", separator};
+                bool const is_table =
+                    separator == "|" && lines.next() && is_frame(trimmed(lines.text()));
+                return is_table ? FormatOption{"table"} : FormatOption{"csv", separator};
             }
         }
     }

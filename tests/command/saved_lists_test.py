@@ -411,6 +411,11 @@ class TestSavedLists:
         done = self.check(sent, ["offset,message", "0,m1\t", "1,m2\t", "2,m3\t"])
         assert done.returncode == 0, done.stdout
 
+    def test_table_of_psql(self):
+        heading, *rows = (line.replace(",", " | ") for line in self.received)
+        self.expect_alike("a border below the heading", self.sent,
+                          [heading, "----------+--------+------", *rows, f"({len(rows)} rows)"])
+
     def test_spreadsheets(self):
         """They make dates of messages, and keep 15 digits."""
         self.expect_refused("dates", ["01. Mrz", "date"],
