@@ -413,7 +413,7 @@ class TestSavedLists:
 
     def test_table_of_psql(self):
         heading, *rows = (line.replace(",", " | ") for line in self.received)
-        self.expect_alike("a border below the heading", self.sent,
+        self.expect_alike("a border below the heading", [HEADING, *self.sent],
                           [heading, "----------+--------+------", *rows, f"({len(rows)} rows)"])
 
     def test_spreadsheets(self):
