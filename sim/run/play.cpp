@@ -2,6 +2,7 @@
 #include "sim/run/play.h"
 
 #include "reports/history/history_json.h"
+#include "sim/oracle/observer.h"
 #include "sim/run/verdict.h"
 #include "sim/world/free_heap.h"
 #include "sim/world/world.h"
