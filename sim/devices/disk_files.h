@@ -108,8 +108,8 @@ private:
     std::uint64_t machine_start_ = 1;
 };
 
-/// What the media hold of every file, by inode: its durable bytes, without those about which a sync
-/// has lied.
+/// Returns the bytes of every file on the media, by inode. It leaves out the writes that a lying
+/// sync only reported as durable.
 [[nodiscard]] std::vector<SharedBytes> media_bytes(const DiskFiles& files, const DiskLies& lies);
 
 /// The total size of all files that the machine sees.

@@ -108,7 +108,7 @@ private:
                                                        std::move(old));
         return true;
     }
-    /// What the media held at the spot when the fault began.
+    /// Returns the bytes that the media held at the spot when the fault began.
     [[nodiscard]] Bytes before(const FaultScene& scene, std::uint32_t host,
                                const Spot& spot) const {
         auto const place =
