@@ -104,7 +104,10 @@ private:
             auto const all = runs_.find(run->scenario);
             std::uint64_t const others =
                 std::max(all == runs_.end() ? 0 : all->second, together + apart) - together;
-            chance *= static_cast<double>(apart + 1) / static_cast<double>(others + 2);
+            // The runs that a very frequent bug spares may be unable to show any bug.
+            if (2 * apart <= others) {
+                chance *= static_cast<double>(apart + 1) / static_cast<double>(others + 2);
+            }
         }
         constexpr double chance_max = 0.25;
         return chance < chance_max;
@@ -178,9 +181,13 @@ std::optional<std::string> BugMarks::symptom_in(const SeedResult& failure) const
 BugMarks marks_of(std::string name, const std::vector<const SeedResult*>& failures) {
     BugMarks seen;
     for (const SeedResult* const failure : failures) {
-        seen.symptoms.push_back(first_symptom(*failure));
+        std::string const first = first_symptom(*failure);
+        seen.symptoms.push_back(first);
         for (const auto* const others : {&failure->symptoms, &failure->resembles}) {
-            seen.consequences.insert(seen.consequences.end(), others->begin(), others->end());
+            for (const std::string& other : *others) {
+                bool const shares_rule = rule_of_symptom(other) == rule_of_symptom(first);
+                (shares_rule ? seen.symptoms : seen.consequences).push_back(other);
+            }
         }
     }
     BugMarks marks{std::move(name), {}};

@@ -6,7 +6,8 @@
 // more frequent bug if
 //   1. every run that begins with it shows that bug, too, and chance does not explain this; or
 //   2. both name the same rule, and a run shows both.
-// One run that shows it without that bug refutes the first case, however often they overlap.
+// One run that shows it without that bug refutes the first case, however often they overlap. A bug
+// that fails most runs meets every other one, which proves nothing.
 //
 // A run "shows" its symptoms, and the other differences at its first violation. A stuck cluster and
 // the judge's codes count only where they come first: any bug may end in them.
@@ -41,7 +42,7 @@ std::map<std::string, std::string> bugs_of(const std::vector<const SeedResult*>&
 /// Identifies a bug across campaigns. Both lists are sorted.
 struct BugMarks {
     std::string name;
-    std::vector<std::string> symptoms;           // with which its failures begin
+    std::vector<std::string> symptoms;           // with which its failures may begin
     std::vector<std::string> consequences = {};  // what only comes later, or beside them
 
     void add(const BugMarks& more);

@@ -2,12 +2,12 @@
 #include "reports/results/triage.h"
 
 #include "reports/diagnosis/diagnosis.h"
+#include "reports/results/attribution.h"
 #include "reports/results/groups.h"
 
 #include <fmt/core.h>
 
 #include <algorithm>
-#include <set>
 #include <tuple>
 
 namespace brokersim::reports {
@@ -49,15 +49,7 @@ auto harm(const SeedResult& failure) {
     return std::tuple{failure.lost, failure.duplicated, UINT64_MAX - failure.events};
 }
 
-void put_first(SeedResult& failure, const std::string& symptom) {
-    std::erase(failure.symptoms, symptom);
-    failure.symptoms.insert(failure.symptoms.begin(), symptom);
-}
-
-/// Makes each failure of a known or earlier bug begin with a symptom of that bug. If several of
-/// them go on to break a rule that no such bug names, they begin with that rule instead: it may be
-/// a second bug, which the first one always precedes.
-std::vector<SeedResult> attributed(std::vector<SeedResult> seeds, const Background& background) {
+std::vector<const BugMarks*> marks_in(const Background& background) {
     std::vector<const BugMarks*> bugs;
     for (const KnownFinding& entry : background.known) {
         if (entry.signature.empty()) {
@@ -69,44 +61,7 @@ std::vector<SeedResult> attributed(std::vector<SeedResult> seeds, const Backgrou
             bugs.push_back(&earlier.marks);
         }
     }
-    std::set<std::string_view> named;
-    for (const BugMarks* const bug : bugs) {
-        named.insert(rule_of_symptom(bug->name));
-        for (const auto* const list : {&bug->symptoms, &bug->consequences}) {
-            std::ranges::transform(*list, std::inserter(named, named.end()), &rule_of_symptom);
-        }
-    }
-    std::map<std::string, std::vector<SeedResult*>> unnamed;
-    for (SeedResult& seed : seeds) {
-        if (!is_finding(seed) || !seed.mutant.empty() || seed.symptoms.empty()) {
-            continue;
-        }
-        std::optional<std::string> own;
-        for (const BugMarks* const bug : bugs) {
-            if (!own || bug->begins_with(seed.symptoms.front())) {
-                own = bug->symptom_in(seed);
-            }
-        }
-        if (!own) {
-            continue;
-        }
-        put_first(seed, *own);
-        for (const std::string& later : later_symptoms(seed)) {
-            if (!named.contains(rule_of_symptom(later))) {
-                unnamed[later].push_back(&seed);
-            }
-        }
-    }
-    for (const auto& [symptom, failures] : unnamed) {
-        if (failures.size() == 1) {
-            continue;  // the damage of any bug now and then breaks a rule that it has not yet
-        }
-        for (SeedResult* const failure : failures) {
-            failure->mechanism = fmt::format("runs of another bug go on to show {}", symptom);
-            put_first(*failure, symptom);
-        }
-    }
-    return seeds;
+    return bugs;
 }
 
 /// Takes the symptoms of other bugs out of each bug's consequences, so that its entry does not
@@ -126,8 +81,10 @@ void keep_apart(std::vector<SummaryBug>& bugs) {
 
 class Sorter {
 public:
-    Sorter(const Merge& merge, const Background& background)
-        : background_{background}, seeds_{attributed(merge.seeds(), background)} {
+    Sorter(const Merge& merge, const std::map<std::string, std::uint64_t>& runs,
+           const Background& background)
+        : background_{background}, seeds_{merge.seeds()} {
+        attribute(seeds_, runs, marks_in(background));
         std::map<std::pair<std::string, std::string>, Failures> by_row;
         for (const SeedResult& seed : seeds_) {
             if (is_finding(seed)) {
@@ -343,7 +300,7 @@ std::string SummaryBug::usual_scenario() const {
 
 Triage triage(const Merge& merge, const std::map<std::string, std::uint64_t>& runs,
               const CampaignStamp& stamp, const Background& background) {
-    return Sorter{merge, background}.sort(runs, stamp);
+    return Sorter{merge, runs, background}.sort(runs, stamp);
 }
 
 }  // namespace brokersim::reports

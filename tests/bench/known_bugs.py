@@ -7,7 +7,8 @@ Draws planted bugs by chance, and plays three nights for each in a build that ta
 clean. The first night's entries become the known findings; a bug that this night misses is skipped.
 The second night has other seeds, and should be green. The third has the next of these bugs from
 another source file as well. It should stay red with the entries of either bug alone, and with each
-entry that it offers itself. Needs the ninja target `brokersim-regressed`.
+entry that it offers itself. If it is green and one of its bugs alone fails none of its seeds, it is
+played again with other seeds. Needs the ninja target `brokersim-regressed`.
 """
 
 import argparse
@@ -21,34 +22,33 @@ import subprocess
 import tempfile
 
 TOP = pathlib.Path(__file__).resolve().parents[2]
+MISSED_MAX = 5
 
 
 def source_of(bug):
     return re.search(r"^--- a/(\S+)", (TOP / f"faults/mutants/{bug}.patch").read_text(), re.M)[1]
 
 
-def night(options, name, seed, bugs, known=()):
-    """The bugs that turn a campaign red, as its summary.json lists them."""
-    folder = options.keep / f"{bugs[0]}-{name}"
+def red_bugs(options, folder, known=()):
+    """The bugs of a night that these entries do not tolerate, as its summary.json lists them."""
     known_file = folder.with_name(folder.name + ".json")
     known_file.write_text(json.dumps(list(known)))
-    subprocess.run(
-        [options.program, "campaign", options.swarm, "--seeds", str(options.seeds), "--seed",
-         str(3 * options.draw + seed), "--known", known_file, "--no-canaries", "-j", "1",
-         "--findings-budget", "1ms", "--out", folder],
-        env=os.environ | {"BROKERSIM_REGRESSIONS": ",".join(bugs)}, capture_output=True,
-        check=False)
+    subprocess.run([options.program, "merge", folder, "--known", known_file], capture_output=True,
+                   check=False)
     return json.loads((folder / "summary.json").read_text())["bugs"]
 
 
-def stays_red(options, bug, known):
-    """Whether the third night of this bug has a bug that these entries do not tolerate."""
-    folder = options.keep / f"{bug}-third"
-    known_file = folder.with_name(folder.name + ".json")
-    known_file.write_text(json.dumps(known))
-    subprocess.run([options.program, "merge", folder, "--known", known_file], capture_output=True,
-                   check=False)
-    return bool(json.loads((folder / "summary.json").read_text())["bugs"])
+def night(options, name, seed, bugs):
+    """Plays a campaign, unless --keep has it already, and returns its folder."""
+    folder = options.keep / f"{bugs[0]}-{name}"
+    if not (folder / "summary.json").exists():
+        subprocess.run(
+            [options.program, "campaign", options.swarm, "--seeds", str(options.seeds), "--seed",
+             str(3 * options.draw + seed), "--no-canaries", "-j", "1", "--findings-budget", "1ms",
+             "--out", folder],
+            env=os.environ | {"BROKERSIM_REGRESSIONS": ",".join(bugs)}, capture_output=True,
+            check=False)
+    return folder
 
 
 def first_nights(options, pool):
@@ -59,7 +59,7 @@ def first_nights(options, pool):
     skipped = 0
     while left and (missing := options.bugs - len(entries)):
         drawn, left = left[:missing], left[missing:]
-        nights = pool.map(lambda bug: night(options, "first", 0, [bug]), drawn)
+        nights = pool.map(lambda bug: red_bugs(options, night(options, "first", 0, [bug])), drawn)
         for bug, found in zip(drawn, nights):
             skipped += not found
             if found:
@@ -67,18 +67,31 @@ def first_nights(options, pool):
     return entries, skipped
 
 
+def stays_red(options, pair, entries):
+    """(whether the night with both bugs is red, the nights before it in which one did not occur)"""
+    for missed in range(MISSED_MAX):
+        seed = 2 + 1000 * missed
+        third = night(options, f"third-{missed}", seed, pair)
+        offered = [[one["known_entry"]] for one in red_bugs(options, third)]
+        if all(red_bugs(options, third, known) for known in (*map(entries.get, pair), *offered)):
+            return True, missed
+        if all(red_bugs(options, night(options, f"without-{other}-{missed}", seed, [bug]))
+               for bug, other in (pair, pair[::-1])):
+            return False, missed
+    return False, MISSED_MAX
+
+
 def later_nights(options, bug, entries):
-    """(whether the second night is green, whether the third is red)"""
+    """(whether the second night is green, whether the third is red, the nights played again)"""
     order = list(entries)
     after = order[order.index(bug):] + order
     other = next(one for one in after if source_of(one) != source_of(bug))
-    alone = night(options, "second", 1, [bug], entries[bug])
-    offered = [[one["known_entry"]] for one in night(options, "third", 2, [bug, other])]
-    beside = all(stays_red(options, bug, known)
-                 for known in (entries[bug], entries[other], *offered))
+    alone = red_bugs(options, night(options, "second", 1, [bug]), entries[bug])
+    beside, missed = stays_red(options, [bug, other], entries)
     print(f"{bug:<42} {len(entries[bug])} entries; alone {'RED' if alone else 'green'}; "
-          f"with {other} {'red' if beside else 'GREEN'}", flush=True)
-    return not alone, bool(beside)
+          f"with {other} {'red' if beside else 'GREEN'}"
+          + (f" in night {missed + 1}" if missed else ""), flush=True)
+    return not alone, beside, missed
 
 
 def main():
@@ -97,10 +110,12 @@ def main():
         options.keep = options.keep or pathlib.Path(scratch)
         options.keep.mkdir(parents=True, exist_ok=True)
         entries, skipped = first_nights(options, pool)
-        green, red = zip(*pool.map(lambda bug: later_nights(options, bug, entries), entries))
+        green, red, missed = zip(*pool.map(lambda bug: later_nights(options, bug, entries),
+                                           entries))
     print(f"{len(entries)} bugs ({skipped} more were not found), "
           f"{sum(map(len, entries.values())) / len(entries):.2f} entries each: "
-          f"{sum(green)} second nights are green, {sum(red)} third nights are red")
+          f"{sum(green)} second nights are green, {sum(red)} third nights are red "
+          f"({sum(missed)} were played again)")
 
 
 if __name__ == "__main__":

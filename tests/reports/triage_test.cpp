@@ -65,7 +65,7 @@ TEST_CASE("triage: a known bug stays known under other signatures", "[summary]")
 }
 
 TEST_CASE("triage: a frequent known bug does not absorb a new one", "[summary]") {
-    std::vector<SeedResult> const both = failing({{40, {"R7"}}, {10, {"R13", "R7"}}});
+    std::vector<SeedResult> const both = failing({{20, {"R7"}}, {10, {"R13", "R7"}}});
     REQUIRE(summary_of(both).bugs.size() == 1);
 
     Summary const next = summary_of(both, knowing(summary_of(failing({{40, {"R7"}}}))));
@@ -81,7 +81,7 @@ TEST_CASE("triage: the offered entry ends after two weeks", "[summary]") {
 }
 
 TEST_CASE("triage: a consequence of a known bug is tolerated only beside it", "[summary]") {
-    Background const known = knowing(summary_of(failing({{30, {"R7", "R25", "LOST_ACKED"}}})));
+    Background const known = knowing(summary_of(failing({{10, {"R7", "R25", "LOST_ACKED"}}})));
 
     CHECK_FALSE(summary_of(failing({{3, {"R7"}}, {9, {"R25", "R7"}}}), known).is_red());
     CHECK(summary_of(failing({{60, {"R7"}}, {1, {"R25"}}}), known).is_red());
@@ -90,13 +90,51 @@ TEST_CASE("triage: a consequence of a known bug is tolerated only beside it", "[
 }
 
 TEST_CASE("triage: a bug that a known one always precedes turns the campaign red", "[summary]") {
-    Background const known = knowing(summary_of(failing({{30, {"R7", "R25"}}})));
+    Background const known = knowing(summary_of(failing({{10, {"R7", "R25"}}})));
 
     Summary const next = summary_of(failing({{30, {"R7"}}, {2, {"R7", "G3"}}}), known);
 
     REQUIRE(next.red_bugs() == 1);
     CHECK(next.bugs.front().name() == "G3");
     CHECK_FALSE(summary_of(failing({{2, {"R7", "G3"}}}), knowing(next)).is_red());
+}
+
+TEST_CASE("triage: a symptom that only follows a frequent bug has its own entry", "[summary]") {
+    std::vector<SeedResult> const both = failing({{60, {"R16.term", "R16.vote", "R9.vote"}}});
+    Background known = knowing(summary_of(both));
+    REQUIRE(known.known.size() == 2);
+
+    Summary const tolerated = summary_of(both, known);
+    CHECK_FALSE(tolerated.is_red());
+    CHECK(tolerated.bugs.size() == 2);
+    known.known.erase(known.known.begin() + GENERATE(0, 1));
+    CHECK(summary_of(both, known).red_bugs() == 1);
+}
+
+TEST_CASE("triage: a known later symptom does not hide a new one", "[summary]") {
+    Background const known = knowing(summary_of(failing({{60, {"R16", "R9"}}})));
+
+    Summary const next =
+        summary_of(failing({{55, {"R16", "R9"}}, {5, {"R16", "R9", "G3"}}}), known);
+
+    REQUIRE(next.red_bugs() == 1);
+    CHECK(next.bugs.front().name() == "G3");
+}
+
+TEST_CASE("triage: a symptom that only follows a rare bug is its consequence", "[summary]") {
+    std::vector<SeedResult> const seeds = failing({{3, {"R4"}}, {3, {"R4", "R6"}}});
+    Background const known = knowing(summary_of(failing({{6, {"R4"}}})));
+
+    CHECK(summary_of(seeds).bugs.size() == 1);
+    CHECK_FALSE(summary_of(seeds, known).is_red());
+    CHECK(summary_of(failing({{3, {"R4", "R6"}}, {1, {"R6"}}}), known).is_red());
+}
+
+TEST_CASE("triage: a bug may begin with either way in which it breaks a rule", "[summary]") {
+    Background const known = knowing(summary_of(failing({{1, {"B19.named", "B19.untold"}}})));
+
+    CHECK_FALSE(summary_of(failing({{2, {"B19.untold"}}}), known).is_red());
+    CHECK(summary_of(failing({{2, {"B19.late"}}}), known).is_red());
 }
 
 TEST_CASE("triage: the entry of one of two bugs leaves the other red", "[summary]") {

@@ -61,6 +61,23 @@ TEST_CASE("violations: the first difference names a symptom, or else the rule do
     CHECK(violations.symptoms().front().at_first.contains(Mechanism::quorum_miscounted));
 }
 
+TEST_CASE("violations: a difference names only the rules that it can break", "[sim]") {
+    Violations violations;
+    violations.examine_with([] {
+        return Mechanisms{Mechanism::hard_state_not_synced, Mechanism::producer_clock_ahead};
+    });
+    for (const char* const rule : {"B18.late", "B10", "R16.term"}) {
+        violations.add(rule, 1, [] { return std::string{"text"}; });
+    }
+
+    std::vector<std::string_view> names;
+    for (const Symptom& symptom : violations.symptoms()) {
+        names.push_back(symptom.name());
+    }
+    CHECK(names == std::vector<std::string_view>{"B18.late", "producer_clock_ahead",
+                                                 "hard_state_not_synced"});
+}
+
 TEST_CASE("violations: a text begins with the culprit, and a budget allows its limit", "[sim]") {
     Violations violations;
     CHECK(require(violations, "R9.vote", true, 2, "fails"));
