@@ -1,33 +1,10 @@
 // Opens, uses, closes and breaks client connections.
 #include "sim/devices/connections.h"
 
-#include "broker_core/broker/fate.h"
-
 #include <algorithm>
 #include <utility>
 
 namespace brokersim {
-
-namespace {
-
-/// Gives each partition of a request the attempt number (an id of the send, from the connection and
-/// the position on it) that the broker will compute, too.
-void number_attempts(RequestTag& tag, std::uint32_t connection, std::uint64_t slot) {
-    broker::wal::ProducePart part;
-    part.connection = broker::ConnectionId{std::uint64_t{connection} + 1};
-    part.slot = slot;
-    auto const number_next = [&](RequestTag& of) {
-        part.part += tag.missing_at == part.part ? 1U : 0U;
-        of.attempt = broker::attempt_number(part);
-        ++part.part;
-    };
-    number_next(tag);
-    for (RequestTag& other : tag.further) {
-        number_next(other);
-    }
-}
-
-}  // namespace
 
 std::uint32_t Connections::open(std::uint32_t client, std::uint32_t broker) {
     auto const id = static_cast<std::uint32_t>(connections_.size());
@@ -90,7 +67,6 @@ std::uint32_t Connections::open(std::uint32_t client, std::uint32_t broker) {
     bool const owed = tag.kind != RequestKind::produce || tag.acks != 0;
     if (owed) {
         connection.expected.push_back(tag);
-        number_attempts(connection.expected.back(), id, connection.asked);
         ++connection.asked;
     }
     Time const at = std::max(times_.client_arrival(member, connection.broker, word),

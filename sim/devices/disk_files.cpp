@@ -2,7 +2,6 @@
 #include "sim/devices/disk_files.h"
 
 #include "broker_core/base/check.h"
-#include "broker_core/wal/frame.h"
 
 #include <algorithm>
 #include <ranges>
@@ -176,10 +175,10 @@ broker::UnwrittenEnd DiskFiles::zeros_at_end(std::string_view name) const {
     if (has_faults && file.size <= unwritten_bytes_max) {
         return {};  // report no zeros, so that the reader reads on and hits the faults
     }
-    std::uint64_t const begin =
-        broker::wal::sector_end(has_faults ? std::max(file.content_end() + unwritten_bytes_max,
-                                                      faults_.damage.end_in(*inode))
-                                           : file.content_end());
+    std::uint64_t const read_to = has_faults ? std::max(file.content_end() + unwritten_bytes_max,
+                                                        faults_.damage.end_in(*inode))
+                                             : file.content_end();
+    std::uint64_t const begin = units_in(smallest_sector, 0, read_to) * smallest_sector;
     return begin > 0 && begin < file.size ? broker::UnwrittenEnd{begin, file.size - begin}
                                           : broker::UnwrittenEnd{};
 }

@@ -24,6 +24,7 @@ struct DiskSpec {
     std::uint64_t reserve = 0;  // bytes beyond the capacity that the reserve file may take
 };
 
+inline constexpr std::uint64_t smallest_sector = 512;  // bytes
 /// Bytes of a page of the page cache.
 inline constexpr std::uint64_t disk_page = 4096;
 

@@ -2,7 +2,6 @@
 #include "sim/devices/virtual_disk.h"
 
 #include "broker_core/base/check.h"
-#include "broker_core/wal/fresh_file.h"
 
 #include <utility>
 
@@ -31,7 +30,7 @@ std::uint32_t open_files_max(const DiskSpec& spec, const DiskFiles& files) {
     }
     std::uint32_t complete = 0;
     for (const auto& [name, inode] : files.names()) {
-        bool const temporary = name.ends_with(broker::wal::temporary_suffix);
+        bool const temporary = name.ends_with(".tmp");
         complete += !temporary && contents.at(inode).handles > 0 ? 1U : 0U;
     }
     for (const DiskFile& file : contents.all()) {

@@ -1,6 +1,7 @@
 // Relays requests and responses between the clients and the brokers.
 #include "sim/world/client_set.h"
 
+#include "broker_core/broker/fate.h"
 #include "sim/engine/content_hash.h"
 #include "sim/faults/fault_engine.h"
 #include "sim/oracle/observer.h"
@@ -12,6 +13,26 @@
 #include <algorithm>
 
 namespace brokersim {
+namespace {
+
+/// Gives each partition of a request the attempt number (an id of the send, from the connection and
+/// the position on it) that the broker will compute, too.
+void number_attempts(RequestTag& tag, std::uint32_t connection, std::uint64_t slot) {
+    broker::wal::ProducePart part;
+    part.connection = broker::ConnectionId{std::uint64_t{connection} + 1};
+    part.slot = slot;
+    auto const number_next = [&](RequestTag& of) {
+        part.part += tag.missing_at == part.part ? 1U : 0U;
+        of.attempt = broker::attempt_number(part);
+        ++part.part;
+    };
+    number_next(tag);
+    for (RequestTag& other : tag.further) {
+        number_next(other);
+    }
+}
+
+}  // namespace
 
 ClientSet::ClientSet(const Setting& setting, RunChecks& checks, const Cluster& cluster,
                      const TopicLives& lives, const ProgressRule& progress, FaultEngine& faults,
@@ -112,6 +133,8 @@ void ClientSet::send(std::uint32_t connection, const RequestTag& tag, Bytes fram
     }
     if (RequestTag* const noted =
             setting_.network.connections().request(connection, tag, std::move(frame))) {
+        number_attempts(*noted, connection,
+                        setting_.network.connections().at(connection).asked - 1);
         checks_.stream().on_request(*noted);
     }
 }

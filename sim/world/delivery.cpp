@@ -3,7 +3,7 @@
 
 #include "broker_core/broker/notice.h"
 #include "sim/clients/request_parts.h"
-#include "sim/devices/event_words.h"
+#include "sim/devices/operation_text.h"
 #include "sim/faults/fault_engine.h"
 #include "sim/oracle/observer.h"
 #include "sim/world/announcements.h"
@@ -12,6 +12,7 @@
 #include "sim/world/disks.h"
 #include "sim/world/error_rules.h"
 #include "sim/world/machines.h"
+#include "sim/world/message_text.h"
 #include "sim/world/request_stream.h"
 #include "sim/world/steps.h"
 

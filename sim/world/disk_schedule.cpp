@@ -2,7 +2,7 @@
 #include "sim/world/disk_schedule.h"
 
 #include "broker_core/base/check.h"
-#include "sim/devices/event_words.h"
+#include "sim/devices/operation_text.h"
 #include "sim/faults/fault_engine.h"
 #include "sim/world/host.h"
 

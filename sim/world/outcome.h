@@ -4,8 +4,8 @@
 #include "broker_core/base/probes.h"
 #include "broker_core/wal/recovery.h"
 #include "reports/terms/exhibit.h"
-#include "sim/engine/metrics.h"
 #include "sim/oracle/loss_ledger.h"
+#include "sim/world/metrics.h"
 #include "sim/world/power_cut.h"
 
 #include <cstdint>

@@ -78,6 +78,9 @@ allow("scenarios/src/", SCENARIOS, {"faults", "files", "broker_core/base"})
 ALLOWED["scenarios/src/doc"].add("reports/terms")
 ALLOWED["scenarios/src/format"].add("reports/terms")
 allow("sim/", ROOMS, set(ALLOWED) - {"broker_core/posix"})
+# Time, disks and networks must serve any system, so they know nothing of Raft, the WAL or Kafka.
+allow("sim/", {room: ROOMS[room] for room in ("engine", "devices")},
+      {"broker_core/base", "broker_core/env", "faults", "scenarios/src/format"})
 ALLOWED["sim/live"].add("broker_core/posix")  # it starts and watches real processes
 
 # The generator of the reference prints the tables of the scenario format and brokerd's settings.
@@ -96,7 +99,9 @@ FORWARDING = {
 FORWARDING_TEST = "tests/sim/run/released_headers_test.cpp"
 
 # A scenario describes its topics with the type that the broker takes: plain data over base/ids.h.
-ALLOWED_FILES = {("scenarios/src/format", "broker_core/broker/topics.h")}
+# The simulated disk shares its reserve of space with the real one; that class needs only env/.
+ALLOWED_FILES = {("scenarios/src/format", "broker_core/broker/topics.h"),
+                 ("sim/devices", "broker_core/server/space_reserve.h")}
 
 
 def folder_of(path):

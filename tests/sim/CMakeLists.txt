@@ -10,7 +10,7 @@ brokersim_test(test_sim SIM_HEADERS
             devices/virtual_network_test.cpp engine/holds_test.cpp engine/host_clock_test.cpp
             engine/content_hash_test.cpp engine/index_set_test.cpp engine/process_timers_test.cpp
             engine/spilling_list_test.cpp engine/check_tripped_test.cpp
-            engine/metrics_test.cpp engine/scheduler_test.cpp engine/strengths_test.cpp
+            world/metrics_test.cpp engine/scheduler_test.cpp engine/strengths_test.cpp
             enumerate/crash_images_test.cpp enumerate/enumeration_test.cpp harness/bundle_test.cpp
             harness/scenario_runs_test.cpp locate/suspicion_test.cpp
             process/temporary_file_test.cpp mutants/mutants_test.cpp

@@ -1,5 +1,5 @@
 // Thinning of samples, and their summary for reports.
-#include "sim/engine/metrics.h"
+#include "sim/world/metrics.h"
 
 #include "broker_core/base/append_text.h"
 

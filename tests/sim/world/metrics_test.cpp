@@ -1,5 +1,5 @@
 // Tests of the sampler and of what a summary says.
-#include "sim/engine/metrics.h"
+#include "sim/world/metrics.h"
 
 #include <catch2/catch.hpp>
 

@@ -1,11 +1,10 @@
-// Decodes frames and operations into readable text.
-#include "sim/devices/event_words.h"
+// Decodes datagrams and frames into readable text.
+#include "sim/world/message_text.h"
 
 #include "broker_core/broker/notice.h"
 #include "broker_core/broker/replica.h"
 #include "broker_core/protocol/frame.h"
 #include "broker_core/raft/message.h"
-#include "sim/devices/virtual_disk.h"
 
 #include <fmt/core.h>
 
@@ -67,36 +66,6 @@ std::string api_text(std::int16_t key) {
 }
 
 }  // namespace
-
-std::string operation_text(const VirtualDisk& disk, std::uint32_t slot) {
-    using Kind = DiskOperation::Kind;
-    const DiskOperation& op = disk.operations().at(slot);
-    std::string name = "a file without a name";
-    for (const auto& [of, inode] : disk.files().names()) {
-        name = inode == op.inode ? of : name;
-    }
-    switch (op.kind) {
-        case Kind::create:
-            return "create " + op.from;
-        case Kind::write:
-            return fmt::format("write {}, {} bytes at {}", name, op.data.size(), op.offset);
-        case Kind::sync:
-            return "sync " + name;
-        case Kind::truncate:
-            return fmt::format("truncate {} to {} bytes", name, op.offset);
-        case Kind::allocate:
-            return fmt::format("allocate {} bytes of {}", op.offset, name);
-        case Kind::rename:
-            return fmt::format("rename {} to {}", op.from, op.to);
-        case Kind::remove:
-            return "remove " + op.from;
-        case Kind::sync_dir:
-            return "sync of the directory";
-        case Kind::read:
-            return fmt::format("read {}, {} bytes at {}", op.from, op.length, op.offset);
-    }
-    return "";
-}
 
 std::string datagram_text(broker::ByteSpan datagram) {
     if (broker::is_notice(datagram, broker::NoticeKind::leader)) {

@@ -1,17 +1,12 @@
-// Describes disk operations, datagrams and requests in text, for the event log.
+// Describes the broker's datagrams and requests in text, for the event log.
 #pragma once
 
 #include "broker_core/base/bytes.h"
 
-#include <cstdint>
 #include <string>
 
 namespace brokersim {
 
-class VirtualDisk;
-
-/// Describes the disk operation in `slot`: "write p0-..01.log, 512 bytes at 4096".
-std::string operation_text(const VirtualDisk& disk, std::uint32_t slot);
 /// Describes a datagram between brokers: "from n1, term 2: append of 3 behind 41, commit 40".
 std::string datagram_text(broker::ByteSpan datagram);
 /// Describes a client request: "produce request 17". payload: the frame without its length field.
