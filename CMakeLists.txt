@@ -87,6 +87,8 @@ find_library(ZSTD_LIBRARY zstd REQUIRED)
 # Real Kafka clients, for live runs and tests; everything else builds without them.
 find_path(RDKAFKA_INCLUDE_DIR librdkafka/rdkafka.h)
 find_library(RDKAFKA_LIBRARY rdkafka)
+# Only for its adapter.
+find_library(RAFT_LIBRARY raft)
 
 # The language level, the warnings and the flags of every target. Programs that use the installed
 # libraries get neither the warnings nor what concerns only this build.
@@ -268,6 +270,7 @@ add_subdirectory(faults)
 add_subdirectory(scenarios/src)
 add_subdirectory(sim)
 if(PROJECT_IS_TOP_LEVEL)
+    add_subdirectory(systems)
     add_subdirectory(packaging)
     add_subdirectory(docs/generator)
 endif()

@@ -1,7 +1,7 @@
 // Bugs: sorts the failures of one campaign by their cause. In doubt there are two bugs.
 //
 // Failures with the same first symptom are one bug. The first symptom is the first difference
-// between a broker and the model (sim/oracle/post_mortem/mechanism.h), or else the first violated
+// between a broker and the model (sim/rules/mechanism.h), or else the first violated
 // rule. Which symptom of a bug comes first varies between runs, so a rarer first symptom joins a
 // more frequent bug if
 //   1. every run that begins with it shows that bug, too, and chance does not explain this; or

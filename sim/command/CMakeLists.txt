@@ -3,6 +3,7 @@ brokersim_library(brokersim_commands brokersim::commands NOT_IN_RUNS SIM_HEADERS
             enumeration_words.cpp explain_command.cpp inevitable.cpp locate_command.cpp
             replay_command.cpp replay_comparison.cpp replay_unseen.cpp report_command.cpp
             run_command.cpp run_tally.cpp scenario_command.cpp seeds_ahead.cpp shrink_command.cpp
+            system_module.cpp
     LINK brokersim::campaign brokersim::locate brokersim::mutants brokersim::enumerate)
 
 # The whole command except the name of the planted bug.

@@ -3,7 +3,9 @@
 
 #include "files/gzip.h"
 #include "files/output.h"
+#include "scenarios/src/format/systems.h"
 #include "scenarios/src/syntax/suggest.h"
+#include "sim/command/system_module.h"
 #include "sim/process/exit_code.h"
 #include "sim/process/temporary_file.h"
 #include "sim/run/run.h"
@@ -24,6 +26,7 @@ int run_program(const std::function<int()>& work) {
         read_gzip();
         spill_runs_with(&TemporaryFile::make);
         trust_plants();
+        load_systems_with(&load_system_module);
         return static_cast<ExitCode>(work());
     }));
 }

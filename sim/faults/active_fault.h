@@ -139,8 +139,9 @@ public:
     }
 };
 
-/// Creates a fault of this kind, not yet begun. Not for `heal`, which FaultEngine does itself.
-std::unique_ptr<ActiveFault> make_fault(FaultKind kind);
+/// Creates a fault that needs no knowledge of the system; nullptr for the other kinds, and for
+/// `heal`, which FaultEngine does itself.
+std::unique_ptr<ActiveFault> make_general_fault(FaultKind kind);
 
 // One factory per family of faults.
 std::unique_ptr<ActiveFault> make_crash();
@@ -164,15 +165,6 @@ std::unique_ptr<ActiveFault> make_message_fault(FaultKind kind);
 std::unique_ptr<ActiveFault> make_disk_stall();
 std::unique_ptr<ActiveFault> make_slow_disk();
 std::unique_ptr<ActiveFault> make_administration();
-std::unique_ptr<ActiveFault> make_topic_creation();
-std::unique_ptr<ActiveFault> make_topic_deletion();
-std::unique_ptr<ActiveFault> make_forced_reconfiguration();
-std::unique_ptr<ActiveFault> make_forced_leader();
-std::unique_ptr<ActiveFault> make_drill();
-std::unique_ptr<ActiveFault> make_requests();
-std::unique_ptr<ActiveFault> make_member_fault(FaultKind kind);
-std::unique_ptr<ActiveFault> make_group_administration();
 std::unique_ptr<ActiveFault> make_disk_error(FaultKind kind);
-std::unique_ptr<ActiveFault> make_damage(FaultKind kind);
 
 }  // namespace brokersim

@@ -88,7 +88,7 @@ private:
     }
 
     const ClusterView& cluster_;
-    const broker::raft::Configuration& members_;
+    const ReplicaSet& members_;
     std::uint32_t partition_;
 };
 
@@ -253,7 +253,7 @@ bool reassign(FaultScene& scene, broker::PartitionId partition, const Members& v
     const Element& element = scene.element;
     MoveOrder order{.element = scene.index,
                     .partition = partition,
-                    .to = broker::raft::ids_of(voters),
+                    .to = brokers_of(voters),
                     .second_after = element.then_after};
     if (is_by_chance(element)) {
         order.until = scene.now() + scene.cluster.largest_election_timeout() * patience;
@@ -265,10 +265,10 @@ bool reassign(FaultScene& scene, broker::PartitionId partition, const Members& v
         Hosts const hosts = scene.hosts;
         std::optional<broker::ChangeMembers> const other = drawn_voters(
             scene, partition.value(), view, ReplicaRoles{scene, view, partition.value()});
-        order.second = broker::raft::ids_of(other ? other->voters : view.members.voters);
+        order.second = brokers_of(other ? other->voters : view.members.voters);
         scene.hosts = hosts;
     }
-    AdminControl::Reply const reply = scene.admin.reassign(order);
+    AdminControl::Reply const reply = scene.admin->reassign(order);
     scene.effective = reply == AdminControl::Reply::accepted;
     return reply != AdminControl::Reply::refused;
 }

@@ -1,9 +1,10 @@
 // ClusterView: the read-only view of brokers and partitions that faults, targets and triggers use.
 #pragma once
 
-#include "broker_core/raft/configuration.h"
+#include "broker_core/base/ids.h"
 #include "faults/fault.h"
 
+#include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <vector>
@@ -27,10 +28,31 @@ struct Activity {
     std::uint64_t transfers = 0;           // TimeoutNow messages received
 };
 
+/// The members of a partition. Each list is ascending.
+struct ReplicaSet {
+    std::vector<broker::Member> voters;
+    std::vector<broker::Member> outgoing;  // the former voters, while both sets decide together
+    std::vector<broker::Member> learners;
+
+    [[nodiscard]] bool joint() const { return !outgoing.empty(); }
+    [[nodiscard]] bool is_voter(const broker::Member& member) const {
+        return std::ranges::contains(voters, member) || std::ranges::contains(outgoing, member);
+    }
+    [[nodiscard]] bool contains(const broker::Member& member) const {
+        return is_voter(member) || std::ranges::contains(learners, member);
+    }
+};
+
+inline std::vector<broker::BrokerId> brokers_of(const std::vector<broker::Member>& members) {
+    std::vector<broker::BrokerId> ids(members.size());
+    std::ranges::transform(members, ids.begin(), &broker::Member::id);
+    return ids;
+}
+
 /// The state of a partition as its leader reports it.
 struct PartitionView {
     std::uint32_t leader = 0;
-    broker::raft::Configuration members;
+    ReplicaSet members;
     broker::Offset log_start;
     /// Empty until the leader has committed an entry of its own term.
     std::optional<broker::Offset> high_watermark;
@@ -85,7 +107,7 @@ public:
     [[nodiscard]] virtual bool may_hold(std::uint32_t host, std::uint32_t partition) const = 0;
     /// The newest configuration that a running replica or the committed log holds; empty if no
     /// replica serves.
-    [[nodiscard]] virtual std::optional<broker::raft::Configuration> newest_members(
+    [[nodiscard]] virtual std::optional<ReplicaSet> newest_members(
         std::uint32_t partition) const = 0;
     [[nodiscard]] virtual broker::Duration largest_election_timeout() const = 0;
 };

@@ -21,8 +21,13 @@ public:
     virtual ~DiskControl() = default;
 
     [[nodiscard]] virtual VirtualDisk& disk(std::uint32_t host) = 0;
-    [[nodiscard]] virtual const DiskTruth& truth() const = 0;
     [[nodiscard]] virtual broker::Durability durability() const = 0;
+};
+
+/// Damage needs a model of the files, which tells how much of it a correct system survives.
+class DamageControl : public DiskControl {
+public:
+    [[nodiscard]] virtual const DiskTruth& truth() const = 0;
     /// Whether the damage budget allows damage to this disk now, for every partition on it. A
     /// caller that gets permission must do the damage at once: if the scenario allows exceeding the
     /// budget, this call already records the excess. by: the fault, for reports.

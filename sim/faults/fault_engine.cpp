@@ -3,8 +3,8 @@
 #include "sim/faults/fault_engine.h"
 
 #include "faults/kinds.h"
+#include "sim/engine/observer.h"
 #include "sim/faults/down_limits.h"
-#include "sim/oracle/observer.h"
 
 #include <algorithm>
 #include <utility>
@@ -318,7 +318,7 @@ void FaultEngine::fire(std::uint32_t element) {
     state.fired_at = reach_.scheduler.now();
     bool const looks_again = state.fault != nullptr;
     if (!looks_again) {
-        state.fault = make_fault(state.element.kind);
+        state.fault = reach_.make(state.element.kind);
         if (state.fault->watches_leaders()) {
             leader_watchers_.add(element);
         }

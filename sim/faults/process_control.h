@@ -21,7 +21,7 @@ public:
     virtual bool crash(std::uint32_t host, CrashKind kind,
                        CrashShape shape = CrashShape::drawn) = 0;
     /// Chooses the executable of the host's later processes.
-    virtual void install(std::uint32_t host, BrokerVersion version) = 0;
+    virtual void install(std::uint32_t /*host*/, BrokerVersion /*version*/) {}
     /// Crashes the host inside its next step that sends a message or uses the disk: the last
     /// effects of that step never happen. The fault `element` then counts as effective.
     virtual bool crash_in_step(std::uint32_t host, CrashKind kind, CrashShape shape,
@@ -29,14 +29,17 @@ public:
     /// Cancels crash_in_step() if it has not happened yet.
     virtual void spare(std::uint32_t host, std::uint32_t element) = 0;
 
+    // The faults that need the following ones are refused for a system that lacks them.
     /// Limits the bytes of produce requests that the host's processes may hold in memory, until the
     /// fault `element` lifts its limit.
-    virtual void limit_memory(std::uint32_t host, std::uint64_t bytes, std::uint32_t element) = 0;
-    virtual void lift_memory(std::uint32_t host, std::uint32_t element) = 0;
+    virtual void limit_memory(std::uint32_t /*host*/, std::uint64_t /*bytes*/,
+                              std::uint32_t /*element*/) {}
+    virtual void lift_memory(std::uint32_t /*host*/, std::uint32_t /*element*/) {}
     /// Keeps the host's processes from binding their address until free_address(). Unless the
     /// conflict is `declared`, the first start that fails for this reason ends the run.
-    virtual void take_address(std::uint32_t host, std::uint32_t element, bool declared) = 0;
-    virtual void free_address(std::uint32_t host, std::uint32_t element) = 0;
+    virtual void take_address(std::uint32_t /*host*/, std::uint32_t /*element*/,
+                              bool /*declared*/) {}
+    virtual void free_address(std::uint32_t /*host*/, std::uint32_t /*element*/) {}
 };
 
 }  // namespace brokersim

@@ -13,20 +13,27 @@
 #include "sim/faults/process_control.h"
 #include "sim/faults/topic_control.h"
 
+#include <memory>
+
 namespace brokersim {
+
+class ActiveFault;
 
 struct FaultReach {
     ClusterView& cluster;
     ProcessControl& processes;
     MachineControl& machines;
     DiskControl& disks;
-    DrillControl& drills;
     TopicControl& topics;
-    AdminControl& admin;
     ClientControl& clients;
     VirtualNetwork& network;
     Scheduler& scheduler;
-    MemberControl* members = nullptr;  // nullptr: the run has none
+    std::unique_ptr<ActiveFault> (*make)(FaultKind kind);
+    // nullptr: the plan has no fault that needs it.
+    DamageControl* damage = nullptr;
+    DrillControl* drills = nullptr;
+    AdminControl* admin = nullptr;
+    MemberControl* members = nullptr;
 };
 
 }  // namespace brokersim

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "reports/results/bundle.h"
-#include "sim/oracle/observer.h"
+#include "sim/engine/observer.h"
 
 #include <cstdint>
 #include <map>

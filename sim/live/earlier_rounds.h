@@ -7,7 +7,7 @@
 
 #include "scenarios/src/format/run_config.h"
 #include "sim/clients/payload.h"
-#include "sim/oracle/invariants/violation.h"
+#include "sim/rules/violation.h"
 
 #include <cstdint>
 #include <map>

@@ -5,10 +5,10 @@
 #pragma once
 
 #include "sim/faults/client_control.h"
+#include "sim/kernel/senders.h"
 #include "sim/live/kafka.h"
 #include "sim/live/observations.h"
 #include "sim/world/outcome.h"
-#include "sim/world/senders.h"
 #include "sim/world/setting.h"
 
 #include <cstdint>

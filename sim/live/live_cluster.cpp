@@ -164,7 +164,7 @@ Duration LiveCluster::largest_election_timeout() const {
 std::vector<std::uint32_t> LiveCluster::hosts_in_role(TargetKind, std::uint32_t) const {
     refuse_live();
 }
-std::optional<broker::raft::Configuration> LiveCluster::newest_members(std::uint32_t) const {
+std::optional<ReplicaSet> LiveCluster::newest_members(std::uint32_t) const {
     refuse_live();
 }
 

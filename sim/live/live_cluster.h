@@ -75,8 +75,7 @@ public:
     [[nodiscard]] bool may_hold(std::uint32_t host, std::uint32_t partition) const override {
         return host < brokers() && partition < partitions();
     }
-    [[nodiscard]] std::optional<broker::raft::Configuration> newest_members(
-        std::uint32_t partition) const override;
+    [[nodiscard]] std::optional<ReplicaSet> newest_members(std::uint32_t partition) const override;
     [[nodiscard]] Duration largest_election_timeout() const override;
 
 private:

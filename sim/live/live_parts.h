@@ -1,7 +1,9 @@
 // LiveParts: owns the components of a live run, and wires them together.
 #pragma once
 
+#include "sim/broker_faults/broker_faults.h"
 #include "sim/faults/fault_engine.h"
+#include "sim/kernel/workload.h"
 #include "sim/live/live_clients.h"
 #include "sim/live/live_cluster.h"
 #include "sim/live/live_machines.h"
@@ -14,7 +16,6 @@
 #include "sim/live/proxies.h"
 #include "sim/world/announcements.h"
 #include "sim/world/client_set.h"
-#include "sim/world/workload.h"
 
 #include <vector>
 
@@ -31,7 +32,7 @@ struct LiveParts {
           network{config.seed,    config.brokers,        clients_of(config),
                   config.latency, config.client_latency, scheduler},
           recorder{config.run_id, topics, clients_of(config)},
-          setting{config, topics, phase, trace, scheduler, network, recorder},
+          setting{{config, phase, trace, scheduler, network}, topics, recorder},
           observations{recorder, round.earlier},
           hosts(config.brokers),
           stage{
@@ -54,14 +55,15 @@ struct LiveParts {
           faults{config.plan,
                  config.limits,
                  config.seed,
-                 FaultReach{cluster, processes, machines, no_disks, no_drills, administrator,
-                            administrator, clients, network, scheduler,
+                 FaultReach{cluster, processes, machines, no_disks, administrator, clients, network,
+                            scheduler, &make_fault, &no_disks, &no_drills, &administrator,
                             config.members.empty() ? nullptr : &members},
                  trace,
                  [this](std::string_view event, std::uint32_t host, std::string_view fault) {
                      announcements.tell(event, host, 1, fault);
                  }},
-          workload{setting, clients, administrator, faults, announcements},
+          workload{setting, clients, administrator, faults,
+                   [this](std::string_view step) { announcements.tell("step_done", 0, 1, step); }},
           announcements{config, faults, workload} {}
 
     const RunConfig& config;

@@ -3,7 +3,7 @@
 
 #include "sim/faults/process_control.h"
 #include "sim/live/live_hosts.h"
-#include "sim/oracle/invariants/violation.h"
+#include "sim/rules/violation.h"
 #include "sim/world/setting.h"
 
 #include <cstdint>

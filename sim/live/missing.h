@@ -13,7 +13,7 @@ namespace brokersim {
     throw std::logic_error{"a live run plays a fault that only a simulation can play"};
 }
 
-class NoDisks final : public DiskControl {
+class NoDisks final : public DamageControl {
 public:
     VirtualDisk& disk(std::uint32_t) override { refuse_live(); }
     const DiskTruth& truth() const override { refuse_live(); }

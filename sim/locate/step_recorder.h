@@ -2,7 +2,7 @@
 #pragma once
 
 #include "sim/coverage/coverage.h"
-#include "sim/oracle/observer.h"
+#include "sim/engine/observer.h"
 
 #include <cstdint>
 #include <deque>

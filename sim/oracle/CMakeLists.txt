@@ -7,9 +7,9 @@ brokersim_library(brokersim_oracle brokersim::oracle SIM_HEADERS
             groups/generation_rules.cpp groups/group_answers.cpp
             groups/group_call.cpp groups/group_checks.cpp groups/group_view.cpp
             groups/rebalance_rules.cpp groups/resumed_groups.cpp groups/rewrite_rule.cpp
-            invariants/violation.cpp model/leader_lineage.cpp post_mortem/first_difference.cpp
-            post_mortem/mechanism.cpp post_mortem/symptoms.cpp post_mortem/wrong_answer.cpp
-    LINK brokersim::clients)
+            model/leader_lineage.cpp post_mortem/first_difference.cpp
+            post_mortem/wrong_answer.cpp
+    LINK brokersim::rules brokersim::clients)
 
 # The table of rules names checkers by their classes, so stream.h includes every header.
 file(GLOB checkers RELATIVE ${PROJECT_SOURCE_DIR} CONFIGURE_DEPENDS invariants/*.h)

@@ -6,7 +6,7 @@
 #pragma once
 
 #include "broker_core/base/tuning.h"
-#include "sim/oracle/report.h"
+#include "sim/rules/report.h"
 
 namespace brokersim {
 

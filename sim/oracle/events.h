@@ -15,7 +15,7 @@
 #include "sim/devices/virtual_network.h"
 #include "sim/oracle/disk/replica_files.h"
 #include "sim/oracle/model/partition_model.h"
-#include "sim/oracle/report.h"
+#include "sim/rules/report.h"
 
 namespace brokersim {
 

@@ -125,6 +125,17 @@ void build_mutants(std::vector<std::string> names) {
     }
 }
 
+std::string build_target(const std::string& target) {
+    if (!can_build_mutants()) {
+        return {};
+    }
+    std::filesystem::path const folder = build_folder();
+    BuildLock const lock{folder};
+    say(fmt::format("brokersim: building {}\n", target));
+    Captured const built = run_captured({"ninja", "-C", folder.string(), ninja_jobs(), target});
+    return built.code == 0 ? "" : cause_in(built.output);
+}
+
 std::string search_executable() {
     std::string path =
         (std::filesystem::path{own_executable()}.parent_path() / "brokersim-search").string();
@@ -132,12 +143,7 @@ std::string search_executable() {
     if (is_usable()) {
         return path;
     }
-    if (can_build_mutants()) {
-        std::filesystem::path const folder = build_folder();
-        BuildLock const lock{folder};
-        say("brokersim: building brokersim-search\n");
-        run_captured({"ninja", "-C", folder.string(), ninja_jobs(), "brokersim-search"});
-    }
+    build_target("brokersim-search");
     return is_usable() ? path : "";
 }
 

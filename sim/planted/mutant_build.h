@@ -25,6 +25,9 @@ void build_mutants(std::vector<std::string> names);
 /// Returns the path of that program, or else current_mutant().
 std::string mutant_for_debugger(const std::string& name);
 
+/// Builds a target of ninja, if this is a build folder. Returns why that failed, or "".
+std::string build_target(const std::string& target);
+
 /// The option that lets ninja run as many compilers as fit. Its own default ignores memory limits.
 std::string ninja_jobs();
 

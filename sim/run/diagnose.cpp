@@ -223,9 +223,11 @@ reports::Timeline timeline_of(const Scenario& scenario, RunResult& result, const
 
 std::pair<RunResult, StoryRecord> play_with_story(const Scenario& scenario, std::uint64_t seed,
                                                   const RunOptions& options, StoryDetail detail) {
-    Story story{detail, spill_file_for(options)};
-    RunResult result = play(scenario, seed, options, &story);
-    return {std::move(result), story.take()};
+    std::unique_ptr<Chronicle> const story =
+        scenario.system == nullptr ? std::make_unique<Story>(detail, spill_file_for(options))
+                                   : std::make_unique<Chronicle>(spill_file_for(options));
+    RunResult result = play(scenario, seed, options, story.get());
+    return {std::move(result), story->take()};
 }
 
 void set_needed_faults(const Scenario& scenario, const RunOptions& options,

@@ -2,7 +2,8 @@
 #include "sim/run/play.h"
 
 #include "reports/history/history_json.h"
-#include "sim/oracle/observer.h"
+#include "sim/engine/observer.h"
+#include "sim/kernel/simulation.h"
 #include "sim/run/verdict.h"
 #include "sim/world/free_heap.h"
 #include "sim/world/world.h"
@@ -12,6 +13,7 @@
 #include <algorithm>
 #include <iterator>
 #include <memory>
+#include <ranges>
 
 namespace brokersim {
 namespace {
@@ -81,43 +83,42 @@ std::shared_ptr<SpillFile> spill_file_for(const RunOptions& options) {
                                                                : make_spill_file();
 }
 
-RunResult play(const Scenario& scenario, std::uint64_t seed, const RunOptions& options,
-               RunObserver* observer) {
-    RunConfig config = draw_run(scenario, seed);
-    if (options.plan != nullptr) {
-        config.plan = *options.plan;
-    }
-    Trace trace{options.sink, observer};
-    if (options.keep_states) {
-        trace.keep_states(options.states_max);
-    }
-    Spilling const spilling{spill_file_for(options), options.spilling.bytes_min};
-    World world{config, options.checks, trace,
-                Intervention{options.branch, options.power_cut, options.disk_events, options.watch,
-                             spilling}};
-    if (observer != nullptr) {
-        observer->on_history(world.recorder().history());
-    }
-    world.run();
+namespace {
 
+/// What a run leaves for its verdict, whichever system it has played.
+struct Played {
+    RunOutcome outcome;
+    const Violations& violations;
+    const FaultEngine& faults;
+    reports::History& history;
+    bool is_spilled = false;
+    /// Describes how the clients' own counts differ from the history; empty if they do not.
+    std::function<std::string()> imbalance = [] { return std::string{}; };
+    std::vector<std::string> reached = {};  // the probes and events of a system
+};
+
+RunResult result_of(const Scenario& scenario, const RunConfig& config, const RunOptions& options,
+                    const Trace& trace, Played played) {
+    std::uint64_t const seed = config.seed;
     RunResult result;
     result.scenario = scenario.name;
     result.seed = seed;
     result.drawn = config.drawn_values;
     result.checkpoints = trace.checkpoints();
     result.states = trace.states();
+    result.notes_hit = std::move(played.reached);
     if (options.checks.invariants) {
-        result.violations = world.violations().list();
-        result.checks = world.violations().checks();
+        result.violations = played.violations.list();
+        result.checks = played.violations.checks();
     }
-    RunOutcome outcome = world.outcome();
-    reports::History& history = world.recorder().history();
+    RunOutcome& outcome = played.outcome;
+    reports::History& history = played.history;
     complete_header(scenario, seed, config, history);
     if (history.ops().size() >= long_history_ops) {
         release_free_heap();
     }
     bool const balanced = judge_history(history, options, result);
-    if (!spilling.file) {
+    if (!played.is_spilled) {
         result.judgement.unpack();
     }
     if (options.history_json != nullptr) {
@@ -135,7 +136,7 @@ RunResult play(const Scenario& scenario, std::uint64_t seed, const RunOptions& o
             result, VoidReason::fault_refused,
             "a simulation has only the current broker; `live --previous-brokerd` plays versions");
     }
-    collect_faults(world.faults().elements(), result);
+    collect_faults(played.faults.elements(), result);
     if (options.judge) {
         collect_ack_gap(scenario.expect, history, result);
     }
@@ -147,7 +148,7 @@ RunResult play(const Scenario& scenario, std::uint64_t seed, const RunOptions& o
     // A violation may explain why the world's counts differ from the history. Without one, the
     // harness has a bug.
     std::string const imbalance =
-        result.violated.empty() && !hung && !cut_off ? world.imbalance() : std::string{};
+        result.violated.empty() && !hung && !cut_off ? played.imbalance() : std::string{};
     if (!imbalance.empty()) {
         add_void(result, VoidReason::broken_accounting, "broken accounting: " + imbalance);
     }
@@ -169,8 +170,70 @@ RunResult play(const Scenario& scenario, std::uint64_t seed, const RunOptions& o
         result.inconclusive_reasons.push_back(std::move(unstored));
     }
     withhold_pass(scenario.expect, result);
-    collect_symptoms(world.violations(), hung, result);
-    result.plan = std::move(config.plan);  // moved last, since `world` refers to the plan
+    collect_symptoms(played.violations, hung, result);
+    return result;
+}
+
+RunResult play_broker(const Scenario& scenario, const RunConfig& config, const RunOptions& options,
+                      Trace& trace) {
+    Spilling const spilling{spill_file_for(options), options.spilling.bytes_min};
+    World world{config, options.checks, trace,
+                Intervention{options.branch, options.power_cut, options.disk_events, options.watch,
+                             spilling}};
+    if (trace.observer() != nullptr) {
+        trace.observer()->on_history(world.recorder().history());
+    }
+    world.run();
+    return result_of(
+        scenario, config, options, trace,
+        {world.outcome(), world.violations(), world.faults(), world.recorder().history(),
+         spilling.file != nullptr, [&world] { return world.imbalance(); }});
+}
+
+RunResult play_system(const Scenario& scenario, const RunConfig& config, const RunOptions& options,
+                      Trace& trace) {
+    using End = Simulation::End;
+    Simulation simulation{config, trace, options.branch, options.watch};
+    End const end = simulation.run();
+    Played played{
+        {.events = simulation.scheduler().events(),
+         .trace_hash = trace.hash(),
+         .ended_at = simulation.scheduler().now(),
+         .hung = end == End::livelock,
+         .cut_off = end == End::cut_off || end == End::by_watch,
+         .ended_by_watch = end == End::by_watch,
+         .drained = simulation.clients().is_drained(),
+         .asked = simulation.workload().asked(),
+         .never_sent = simulation.workload().left_over() + simulation.clients().never_sent(),
+         .unstarted_steps = simulation.workload().unstarted(),
+         .retries = simulation.clients().retries(),
+         .partitions = 1},
+        simulation.violations(),
+        simulation.faults(),
+        simulation.history()};
+    if (const auto& standstill = simulation.standstill()) {
+        played.outcome.stuck =
+            Stuck{standstill->rule, standstill->text, standstill->event, standstill->at};
+    }
+    played.reached.assign_range(std::views::keys(simulation.reached()));
+    return result_of(scenario, config, options, trace, std::move(played));
+}
+
+}  // namespace
+
+RunResult play(const Scenario& scenario, std::uint64_t seed, const RunOptions& options,
+               RunObserver* observer) {
+    RunConfig config = draw_run(scenario, seed);
+    if (options.plan != nullptr) {
+        config.plan = *options.plan;
+    }
+    Trace trace{options.sink, observer};
+    if (options.keep_states) {
+        trace.keep_states(options.states_max);
+    }
+    RunResult result = config.system == nullptr ? play_broker(scenario, config, options, trace)
+                                                : play_system(scenario, config, options, trace);
+    result.plan = std::move(config.plan);
     return result;
 }
 

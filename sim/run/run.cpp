@@ -3,6 +3,7 @@
 
 #include "reports/judge/judge.h"
 #include "scenarios/src/format/properties.h"
+#include "sim/run/determinism.h"
 #include "sim/run/diagnose.h"
 #include "sim/run/play.h"
 #include "sim/run/stages.h"
@@ -14,6 +15,24 @@ namespace brokersim {
 namespace {
 
 bool trusts_plants = false;
+
+/// Plays a user's system. The first runs of a thread, each failure and one seed in 32 are played
+/// twice.
+RunResult play_checked(const Scenario& scenario, std::uint64_t seed, RunOptions options) {
+    constexpr std::uint64_t first_runs = 4;
+    constexpr std::uint64_t one_in = 32;
+    thread_local std::uint64_t runs = 0;
+    bool const kept_states = std::exchange(options.keep_states, true);
+    RunResult result = play(scenario, seed, options, options.observer);
+    if (!result.ended_by_watch && (++runs <= first_runs || result.verdict == RunVerdict::fail ||
+                                   broker::mix64(seed) % one_in == 0)) {
+        check_determinism(scenario, options, result);
+    }
+    if (!kept_states) {
+        result.states = {};
+    }
+    return result;
+}
 
 }  // namespace
 
@@ -114,7 +133,9 @@ RunResult run_once(const Scenario& scenario, std::uint64_t seed, const RunOption
         }
         return result;
     }
-    RunResult result = play(scenario, seed, options, options.observer);
+    RunResult result = scenario.system == nullptr || !options.diagnose
+                           ? play(scenario, seed, options, options.observer)
+                           : play_checked(scenario, seed, options);
     if (result.verdict == RunVerdict::fail && options.diagnose && !result.ended_by_watch) {
         reports::Timeline timeline = observe(scenario, seed, options, result);
         diagnose(scenario, seed, options, timeline, result);

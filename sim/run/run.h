@@ -12,8 +12,8 @@
 #include "reports/results/results.h"
 #include "scenarios/src/format/run_config.h"
 #include "sim/engine/trace.h"
-#include "sim/oracle/invariants/rule.h"
-#include "sim/oracle/invariants/violation.h"
+#include "sim/rules/rule.h"
+#include "sim/rules/violation.h"
 #include "sim/world/intervention.h"
 #include "sim/world/outcome.h"
 
@@ -94,7 +94,8 @@ struct RunResult {
     std::vector<std::vector<AfterCut>> after_cut;
     std::vector<FaultCount> fault_counts;  // kinds that were scheduled
     std::vector<std::string> drawn;
-    std::vector<std::string> notes_hit;  // the judge's notes that occurred: "judge.lost_excused"
+    /// The judge's notes that occurred, such as "judge.lost_excused", and the events of a system.
+    std::vector<std::string> notes_hit;
     /// The failures, in order: the violations, a stuck cluster, and the anomalies of the judge.
     std::vector<Symptom> symptoms;
     std::vector<std::string> unstarted_steps = {};  // ids of workload steps that never began

@@ -9,7 +9,7 @@
 
 #include "broker_core/base/time.h"
 #include "scenarios/src/format/scenario.h"
-#include "sim/oracle/post_mortem/mechanism.h"
+#include "sim/rules/mechanism.h"
 #include "sim/run/summing.h"
 
 #include <cstdint>

@@ -3,9 +3,7 @@
 
 #include "broker_core/protocol/frame.h"
 #include "broker_core/protocol/produce.h"
-#include "faults/kinds.h"
 #include "sim/clients/request_parts.h"
-#include "sim/faults/fault_engine.h"
 
 #include <algorithm>
 
@@ -38,13 +36,11 @@ void Story::begin(const broker::Topics& topics, const DiskTruth& truth) {
     traffic_.begin(record_.outline.brokers, file_);
 }
 
-void Story::on_event(std::uint64_t number, Time time, const Work& /*work*/) {
+void Story::on_event(std::uint64_t number, Time time, const Work& work) {
     if (groups_) {
         groups_->catch_up(event_);
     }
-    event_ = number;
-    time_ns_ = time.nanoseconds();
-    record_.outline.events = number;
+    Chronicle::on_event(number, time, work);
     traffic_.at(event_, time_ns_);
 }
 
@@ -52,34 +48,19 @@ void Story::on_phase(std::string_view name) {
     if (groups_) {
         groups_->catch_up(event_);
     }
-    moment(Change::phase, 0, 0, 0, 0, std::string{name});
+    Chronicle::on_phase(name);
     if (name == "done") {  // free the memory for the judge, which runs next
         replicas_.clear();
         messages_.reset();
     }
 }
 
-void Story::moment(Change change, std::uint32_t node, std::uint32_t incarnation,
-                   std::uint32_t partition, std::uint64_t term, std::string text) {
-    reports::Moment one{change, event_, time_ns_, node, incarnation, partition, term};
-    if (node > 0 && partition < record_.outline.partitions.size()) {
-        const Replica& state = replica(node, partition);
-        one.committed = state.committed;
-        one.synced = state.synced;
-        one.appended = state.last();
-    }
-    one.text = std::move(text);
-    record_.outline.moments.push_back(std::move(one));
-}
-
-void Story::rung(Step step, std::span<const std::uint32_t> messages, const reports::Rung& facts) {
-    for (std::uint32_t const message : messages) {
-        reports::Rung one = facts;
-        one.step = step;
-        one.event = event_;
-        one.time_ns = time_ns_;
-        one.message = message;
-        record_.rungs.push_back(one);
+void Story::add_positions(reports::Moment& moment) {
+    if (moment.node > 0 && moment.partition < record_.outline.partitions.size()) {
+        const Replica& state = replica(moment.node, moment.partition);
+        moment.committed = state.committed;
+        moment.synced = state.synced;
+        moment.appended = state.last();
     }
 }
 
@@ -421,50 +402,6 @@ void Story::on_boot(std::uint32_t node, std::uint32_t incarnation, const broker:
             moment(Change::opened, node, incarnation, info.id.value(), 0);
         }
     }
-}
-
-void Story::on_fault(std::uint32_t number, const ElementState& element, bool begins) {
-    if (faults_.size() <= number) {
-        faults_.resize(number + std::size_t{1}, SIZE_MAX);
-    }
-    if (begins) {
-        if (faults_[number] != SIZE_MAX) {
-            return;  // this fault is already recorded as active
-        }
-        reports::Fault fault;
-        fault.id = element.element.id;
-        fault.kind = fault_text(element.element);
-        fault.meaning = meaning_of(element.element.kind);
-        fault.group = group_of(element.element.kind);
-        for (std::uint32_t const host : element.hosts) {
-            fault.nodes.push_back(host + 1);
-        }
-        fault.event = event_;
-        fault.time_ns = time_ns_;
-        faults_[number] = record_.outline.faults.size();
-        record_.outline.faults.push_back(std::move(fault));
-    } else if (faults_[number] != SIZE_MAX) {
-        record_.outline.faults[faults_[number]].end_ns = time_ns_;
-    }
-    if (faults_[number] != SIZE_MAX) {
-        moment(begins ? Change::fault_began : Change::fault_ended,
-               element.hosts.empty() ? 0 : element.hosts.front() + 1, 0, 0, 0, element.element.id);
-        record_.outline.moments.back().fault = static_cast<std::uint32_t>(faults_[number]);
-    }
-}
-
-void Story::on_fault_over(std::uint32_t number) {
-    record_.outline.faults[faults_[number]].end_ns = time_ns_;
-}
-
-void Story::on_cut_off(std::uint32_t number, std::span<const std::uint32_t> nodes) {
-    record_.outline.faults[faults_[number]].cut_off.assign(nodes.begin(), nodes.end());
-}
-
-void Story::on_instant_fault(std::uint32_t number) {
-    reports::Fault& fault = record_.outline.faults[faults_[number]];
-    fault.instant = true;
-    fault.end_ns = time_ns_;
 }
 
 }  // namespace brokersim

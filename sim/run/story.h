@@ -5,10 +5,10 @@
 // report.
 #pragma once
 
-#include "sim/oracle/observer.h"
+#include "broker_core/broker/node.h"
+#include "sim/oracle/disk_truth.h"
+#include "sim/run/chronicle.h"
 #include "sim/run/group_story.h"
-#include "sim/run/story_messages.h"
-#include "sim/run/story_record.h"
 #include "sim/run/traffic.h"
 
 #include <cstdint>
@@ -28,13 +28,11 @@ enum class StoryDetail : std::uint8_t {
     all,       // the traffic between brokers and the steps of the disks, for pictures
 };
 
-class Story final : public RunObserver {
+class Story final : public Chronicle {
 public:
     /// file: receives most of a long story; may be nullptr.
     Story(StoryDetail detail, std::shared_ptr<SpillFile> file)
-        : detail_{detail}, file_{std::move(file)}, record_{file_}, traffic_{record_.flights} {}
-
-    [[nodiscard]] StoryRecord take() { return std::move(record_); }
+        : Chronicle{file}, detail_{detail}, file_{std::move(file)}, traffic_{record_.flights} {}
 
     void begin(const broker::Topics& topics, const DiskTruth& truth) override;
     void on_history(const reports::History& history) override {
@@ -55,10 +53,6 @@ public:
     void on_datagram_received(std::uint32_t from, std::uint32_t to, std::uint32_t number) override;
     void on_node(std::uint32_t node, std::uint32_t incarnation, NodeChange change) override;
     void on_boot(std::uint32_t node, std::uint32_t incarnation, const broker::Node& state) override;
-    void on_fault(std::uint32_t number, const ElementState& element, bool begins) override;
-    void on_fault_over(std::uint32_t number) override;
-    void on_cut_off(std::uint32_t number, std::span<const std::uint32_t> nodes) override;
-    void on_instant_fault(std::uint32_t number) override;
 
 private:
     /// One entry of a log in memory, and the messages in it.
@@ -99,13 +93,10 @@ private:
     }
     /// Records `step` in the story of each message that a produce response reports as stored.
     void on_answer(const Asked& asked, ByteSpan payload, reports::Rung facts, reports::Step step);
-    void rung(reports::Step step, std::span<const std::uint32_t> messages,
-              const reports::Rung& facts);
     /// Records `step` in the story of each message in the log entries first..last.
     void rungs(reports::Step step, std::uint32_t node, std::uint32_t incarnation,
                std::uint32_t partition, std::uint64_t first, std::uint64_t last);
-    void moment(reports::Change change, std::uint32_t node, std::uint32_t incarnation,
-                std::uint32_t partition, std::uint64_t term, std::string text = {});
+    void add_positions(reports::Moment& moment) override;
     void on_fact(std::uint32_t node, std::uint32_t incarnation, const broker::Replica& state,
                  const broker::Fact& fact);
     MessageIds admitted_messages(std::uint32_t node, const broker::Replica& state,
@@ -118,9 +109,7 @@ private:
 
     StoryDetail detail_;
     std::shared_ptr<SpillFile> file_;
-    StoryRecord record_;
     Traffic traffic_;
-    std::optional<StoryMessages> messages_{record_.outline};  // released when the run is done
     std::optional<GroupStory> groups_;
     const broker::Topics* topics_ = nullptr;
     const DiskTruth* truth_ = nullptr;
@@ -130,10 +119,7 @@ private:
     /// By node - 1: the partitions and messages of the request that the node is handling in this
     /// step.
     std::vector<std::vector<std::pair<std::uint32_t, MessageIds>>> received_;
-    std::vector<std::size_t> faults_;     // by element: index into Timeline::faults
     std::vector<broker::Probes> probes_;  // by node - 1: the counts after its last step
-    std::uint64_t event_ = 0;
-    std::int64_t time_ns_ = 0;
 };
 
 }  // namespace brokersim

@@ -25,6 +25,8 @@ public:
 
     /// The messages of a batch, which may come from a request or from a broker's log.
     MessageIds of_batch(broker::ByteSpan batch, std::uint32_t partition);
+    /// Finds or adds a message.
+    std::uint32_t id_of(const reports::TracedMessage& message);
     /// Indexes into Timeline::messages; valid until the next batch is read.
     [[nodiscard]] std::span<const std::uint32_t> ids(MessageIds messages) const {
         return std::span{batches_}.subspan(messages.first, messages.count);
@@ -39,8 +41,6 @@ private:
     };
 
     MessageIds read(broker::ByteSpan batch, std::uint32_t partition);
-    /// Finds or adds a message.
-    std::uint32_t id_of(const reports::TracedMessage& message);
 
     reports::Timeline& outline_;
     std::map<std::uint32_t, std::vector<std::uint32_t>> ids_;  // by producer, then sequence

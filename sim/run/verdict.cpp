@@ -242,7 +242,8 @@ std::string why_unstored(const Scenario& scenario, const RunOutcome& outcome,
 void collect_probes(const Scenario& scenario, RunResult& result) {
     for (const std::string& name : scenario.expect.reaches) {
         std::optional<broker::Probe> const probe = broker::probe_named(name);
-        if (probe && result.probe(*probe) == 0) {
+        if (!(probe && result.probe(*probe) > 0) &&
+            !std::ranges::contains(result.notes_hit, name)) {
             add_void(result, VoidReason::probe_not_reached,
                      fmt::format("probe {} was never reached", name));
         }
@@ -319,7 +320,8 @@ void complete_header(const Scenario& scenario, std::uint64_t seed, const RunConf
     history.header.recorder = "brokersim";
     history.config.acks = reports::Acks::all;
     history.config.idempotent = false;  // idempotence is recorded per send instead
-    history.config.max_in_flight = 5;
+    history.config.max_in_flight = config.system == nullptr ? 5 : 1;
+    history.config.contiguous = config.system == nullptr;
     history.config.durability = static_cast<reports::DurabilityMode>(config.tuning.wal.durability);
     if (config.reader_stops_at) {
         history.config.reader_stops_at = static_cast<std::int64_t>(*config.reader_stops_at);

@@ -2,7 +2,7 @@
 #include "sim/world/announcements.h"
 
 #include "sim/faults/fault_engine.h"
-#include "sim/world/workload.h"
+#include "sim/kernel/workload.h"
 
 #include <algorithm>
 #include <array>

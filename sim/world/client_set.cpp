@@ -3,8 +3,8 @@
 
 #include "broker_core/broker/fate.h"
 #include "sim/engine/content_hash.h"
+#include "sim/engine/observer.h"
 #include "sim/faults/fault_engine.h"
-#include "sim/oracle/observer.h"
 #include "sim/world/announcements.h"
 #include "sim/world/cluster.h"
 #include "sim/world/progress_rule.h"

@@ -2,6 +2,7 @@
 #include "sim/world/cluster.h"
 
 #include "broker_core/base/hash.h"
+#include "sim/broker_faults/broker_faults.h"
 
 #include <fmt/core.h>
 
@@ -81,8 +82,8 @@ std::optional<PartitionView> Cluster::partition_view(std::uint32_t partition) co
         return std::nullopt;
     }
     const broker::Replica& replica = *hosts_[*leader].replica(PartitionId{partition});
-    PartitionView view{*leader, replica.raft().configuration(), replica.records().log_start(),
-                       std::nullopt};
+    PartitionView view{*leader, membership_of(replica.raft().configuration()),
+                       replica.records().log_start(), std::nullopt};
     if (replica.watermark_known()) {
         view.high_watermark = replica.high_watermark();
     }
@@ -116,13 +117,13 @@ std::vector<const broker::raft::Configuration*> Cluster::configurations_of(Parti
     return all;
 }
 
-std::optional<broker::raft::Configuration> Cluster::newest_members(std::uint32_t partition) const {
+std::optional<ReplicaSet> Cluster::newest_members(std::uint32_t partition) const {
     PartitionId const id{partition};
     const broker::raft::Raft* const furthest = furthest_replica(hosts_, id);
     if (furthest == nullptr) {
         return std::nullopt;
     }
-    return newest_configuration(furthest, checks_.model()[id].committed);
+    return membership_of(newest_configuration(furthest, checks_.model()[id].committed));
 }
 
 std::vector<std::uint32_t> Cluster::voters_of(std::uint32_t partition) const {

@@ -28,7 +28,7 @@ public:
     // ClusterView
     [[nodiscard]] std::uint32_t brokers() const override { return setting_.config.brokers; }
     [[nodiscard]] bool is_up(std::uint32_t host) const override {
-        return hosts_[host].up() && !hosts_[host].process.stopping;
+        return hosts_[host].up() && !hosts_[host].running.stopping;
     }
     [[nodiscard]] bool is_running(std::uint32_t host) const override { return hosts_[host].up(); }
     [[nodiscard]] bool is_serving(std::uint32_t host) const override {
@@ -70,8 +70,7 @@ public:
         return broker::Member{broker::BrokerId{host + 1}, hosts_[host].disk_uuid};
     }
     [[nodiscard]] bool may_hold(std::uint32_t host, std::uint32_t partition) const override;
-    [[nodiscard]] std::optional<broker::raft::Configuration> newest_members(
-        std::uint32_t partition) const override;
+    [[nodiscard]] std::optional<ReplicaSet> newest_members(std::uint32_t partition) const override;
     [[nodiscard]] Duration largest_election_timeout() const override;
 
     /// The Raft configurations of a partition: the latest committed one (with `former`, all earlier

@@ -4,14 +4,14 @@
 #include "broker_core/broker/notice.h"
 #include "sim/clients/request_parts.h"
 #include "sim/devices/operation_text.h"
+#include "sim/engine/observer.h"
 #include "sim/faults/fault_engine.h"
-#include "sim/oracle/observer.h"
+#include "sim/kernel/machines.h"
 #include "sim/world/announcements.h"
 #include "sim/world/client_set.h"
 #include "sim/world/cluster.h"
 #include "sim/world/disks.h"
 #include "sim/world/error_rules.h"
-#include "sim/world/machines.h"
 #include "sim/world/message_text.h"
 #include "sim/world/request_stream.h"
 #include "sim/world/steps.h"
@@ -46,39 +46,11 @@ Delivery::Delivery(const Setting& setting, RunChecks& checks, Cluster& cluster, 
       faults_{faults},
       announcements_{announcements} {}
 
-void Delivery::count(const Work& work) {
-    if (work.kind == WorkKind::datagram || work.kind == WorkKind::disk_done) {
-        Host& host = cluster_[work.target];
-        bool const current =
-            work.kind == WorkKind::datagram || work.incarnation == host.incarnation;
-        if (host.up() && current) {
-            ++host.activity.events;
-        }
-    }
-}
-
 void Delivery::on_timer(const Work& work) {
     Host& host = cluster_[work.target];
-    ProcessTimers& timers = host.process.timers;
-    if (!host.up() || host.incarnation != work.incarnation || setting_.now() < timers.next().at ||
-        machines_.defers(host, work)) {
-        return;
+    if (machines_.is_timer_due(host, work)) {
+        steps_.step(host, broker::DeadlineReached{});
     }
-    if (timers.next().is_late) {
-        credit_late_timer(host, setting_.now(), faults_);
-    }
-    if (host.limits.slowness.timers.any()) {
-        timers.clear();  // the fault also delays timers that were set before it began
-    } else {
-        timers.expire(setting_.now());
-    }
-    // The node may have postponed its deadline since this timer event was scheduled.
-    if (!host.clock.has_reached(host.process.server->next_deadline(), setting_.now())) {
-        arm_timer(host, setting_.scheduler);
-        return;
-    }
-    ++host.activity.timers;
-    steps_.step(host, broker::DeadlineReached{});
 }
 
 // ---------------------------------------------------------------------------------------------
@@ -86,15 +58,7 @@ void Delivery::on_timer(const Work& work) {
 
 void Delivery::on_disk_done(const Work& work) {
     Host& host = cluster_[work.target];
-    if (host.incarnation != work.incarnation || !host.up()) {
-        return;  // the process that submitted it is gone; the crash decided its outcome
-    }
-    if (machines_.defers(host, work)) {
-        return;
-    }
-    // A disk stall also holds back operations that were submitted before it began.
-    if (meets_stall(host, setting_.now(), faults_)) {
-        host.process.held_ops.push_back(HeldOperation{work.payload, Duration{}});
+    if (!machines_.completes(host, work)) {
         return;
     }
     bool const is_directory_sync =

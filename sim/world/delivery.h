@@ -21,9 +21,6 @@ public:
              Machines& machines, Steps& steps, ClientSet& clients, FaultEngine& faults,
              Announcements& announcements);
 
-    /// Counts a datagram or disk completion on arrival, so that one that a pause defers counts only
-    /// once.
-    void count(const Work& work);
     void on_timer(const Work& work);
     void on_disk_done(const Work& work);
     void on_datagram(const Work& work);

@@ -330,11 +330,7 @@ CrashReport Disks::lose_power(Host& host, const Survival& loss) {
             faults_.mark_spared(lie.element, answer.why);
         }
     }
-    std::optional<SurvivalShape> shape;
-    if (loss.shape != CrashShape::drawn) {
-        // CrashShape lists the values of SurvivalShape in the same order, after `drawn`.
-        shape = static_cast<SurvivalShape>(static_cast<int>(loss.shape) - 1);
-    }
+    std::optional<SurvivalShape> shape = survival_of(loss.shape);
     NamesFate names = NamesFate::drawn;
     if (loss.remains) {
         constexpr std::array shapes = {SurvivalShape::keep_all, SurvivalShape::drop_all,

@@ -27,7 +27,7 @@ struct Survival {
     std::optional<Remains> remains;
 };
 
-class Disks final : public DiskControl {
+class Disks final : public DamageControl {
 public:
     Disks(const Setting& setting, RunChecks& checks, Cluster& cluster, const TopicLives& lives,
           Processes& processes, FaultEngine& faults);

@@ -7,7 +7,7 @@
 #pragma once
 
 #include "sim/devices/connection.h"
-#include "sim/oracle/invariants/violation.h"
+#include "sim/rules/violation.h"
 #include "sim/world/host.h"
 
 #include <cstdint>

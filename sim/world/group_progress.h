@@ -7,7 +7,7 @@
 // begins anew whenever a group gets further in a partition.
 #pragma once
 
-#include "sim/oracle/invariants/violation.h"
+#include "sim/rules/violation.h"
 #include "sim/world/member_set.h"
 #include "sim/world/setting.h"
 

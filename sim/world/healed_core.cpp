@@ -1,9 +1,9 @@
 // Which brokers stay behind, and how the others are healed.
 #include "sim/world/healed_core.h"
 
+#include "sim/kernel/machines.h"
 #include "sim/oracle/model/quorum.h"
 #include "sim/world/client_set.h"
-#include "sim/world/machines.h"
 #include "sim/world/processes.h"
 #include "sim/world/topic_lives.h"
 

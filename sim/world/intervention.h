@@ -3,6 +3,7 @@
 
 #include "sim/engine/run_watch.h"
 #include "sim/engine/spill_file.h"
+#include "sim/kernel/seed_switches.h"
 #include "sim/world/power_cut.h"
 
 #include <cstddef>
@@ -15,15 +16,6 @@ namespace brokersim {
 /// Which checks a run makes; benchmarks switch them off.
 struct Checks {
     bool invariants = true;
-};
-
-/// From this event on, ties between events and latencies of messages are drawn from another seed.
-struct Branch {
-    std::uint64_t event = UINT64_MAX;
-    std::uint64_t seed = 0;
-    /// The first `withdrawn` faults of the plan are cancelled at the branch, if they are random and
-    /// have not fired yet.
-    std::size_t withdrawn = 0;
 };
 
 /// Where and when a run moves old data to a file, to save memory. This changes no result.

@@ -2,7 +2,7 @@
 // copy of the directory that lacks the partition would pass for complete.
 #pragma once
 
-#include "sim/oracle/invariants/violation.h"
+#include "sim/rules/violation.h"
 #include "sim/world/host.h"
 
 namespace brokersim {

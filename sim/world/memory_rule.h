@@ -1,8 +1,8 @@
 // L8: a broker frees the memory of finished work. Checked once, when the cluster has settled.
 #pragma once
 
-#include "sim/oracle/invariants/violation.h"
 #include "sim/oracle/model/model.h"
+#include "sim/rules/violation.h"
 #include "sim/world/host.h"
 #include "sim/world/setting.h"
 

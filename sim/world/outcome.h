@@ -4,6 +4,7 @@
 #include "broker_core/base/probes.h"
 #include "broker_core/wal/recovery.h"
 #include "reports/terms/exhibit.h"
+#include "sim/kernel/run_context.h"
 #include "sim/oracle/loss_ledger.h"
 #include "sim/world/metrics.h"
 #include "sim/world/power_cut.h"
@@ -16,7 +17,6 @@
 
 namespace brokersim {
 
-enum class Phase : std::uint8_t { warm_up, run, settle, drain, done };
 std::string_view name_of(Phase phase);
 
 /// The probes of one incarnation of one node.

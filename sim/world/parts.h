@@ -2,6 +2,8 @@
 #pragma once
 
 #include "sim/faults/fault_engine.h"
+#include "sim/kernel/machines.h"
+#include "sim/kernel/workload.h"
 #include "sim/world/administrator.h"
 #include "sim/world/announcements.h"
 #include "sim/world/client_set.h"
@@ -10,7 +12,6 @@
 #include "sim/world/disks.h"
 #include "sim/world/drills.h"
 #include "sim/world/healed_core.h"
-#include "sim/world/machines.h"
 #include "sim/world/processes.h"
 #include "sim/world/progress_rule.h"
 #include "sim/world/run_checks.h"
@@ -19,7 +20,6 @@
 #include "sim/world/standstill.h"
 #include "sim/world/steps.h"
 #include "sim/world/topic_lives.h"
-#include "sim/world/workload.h"
 
 namespace brokersim {
 

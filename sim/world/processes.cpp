@@ -3,11 +3,11 @@
 
 #include "broker_core/base/check.h"
 #include "sim/engine/check_tripped.h"
+#include "sim/engine/observer.h"
 #include "sim/faults/fault_engine.h"
-#include "sim/oracle/observer.h"
+#include "sim/kernel/machines.h"
 #include "sim/world/announcements.h"
 #include "sim/world/cluster.h"
-#include "sim/world/machines.h"
 #include "sim/world/steps.h"
 
 #include <fmt/core.h>
@@ -63,6 +63,7 @@ bool Processes::start(std::uint32_t index) {
     std::uint64_t const reads_before = host.disk->operations().reads_at_once();
     checks_.violations().incarnation(host.number, host.incarnation);
     host.process = Process{};
+    host.running = Running{};
     host.process.trouble_before = trouble_of(*host.disk);
     host.process.log = std::make_unique<ProcessLog>(setting_, host);
     host.schedule->begin_start();
@@ -142,6 +143,7 @@ void Processes::refuse_start(Host& host, const BootFailure& failure) {
     observe(host, NodeChange::start_failed);
     host.ended.lives.push_back(NodeLife{host.number, host.incarnation, failure.probes});
     host.process = Process{};
+    host.running = Running{};
     host.disk->crash_process();
 }
 
@@ -185,10 +187,10 @@ void Processes::charge_boot(Host& host, std::uint64_t reads, Duration waited) co
     }
     std::optional<Strengths::Strength> const slowed = host.limits.slowness.disk.strongest();
     std::int64_t const factor = slowed ? slowed->value : 1;
-    host.process.busy_until =
+    host.running.busy_until =
         setting_.now() + waited + takes * setting_.config.disks[host.index()].slowness * factor;
     if (slowed) {
-        host.process.slowed_until = std::max(host.process.slowed_until, host.process.busy_until);
+        host.running.slowed_until = std::max(host.running.slowed_until, host.running.busy_until);
     }
 }
 
@@ -200,7 +202,7 @@ bool Processes::stop(std::uint32_t index) {
     if (!cluster_.is_up(index)) {
         return false;
     }
-    host.process.stopping = true;
+    host.running.stopping = true;
     setting_.trace.line(
         [&] { return fmt::format("n{}/{} SIGTERM", host.number, host.incarnation); });
     steps_.step(host, broker::StopRequested{});
@@ -215,6 +217,7 @@ void Processes::release(Host& host) {
         host.ended.introductions.keep(host.incarnation, id, host.process.server->introduction(id));
     }
     host.process = Process{};
+    host.running = Running{};
     cluster_.past_roles().on_down(host);
 }
 
@@ -317,19 +320,11 @@ void Processes::end_tripped(Host& host, bool excused) {
 
 bool Processes::crash_in_step(std::uint32_t index, CrashKind kind, CrashShape shape,
                               std::uint32_t element) {
-    Host& host = cluster_[index];
-    if (!host.up() || host.process.planned_crash) {
-        return false;
-    }
-    host.process.planned_crash = PlannedCrash{kind, shape, element};
-    return true;
+    return cluster_[index].plan_crash({kind, shape, element});
 }
 
 void Processes::spare(std::uint32_t index, std::uint32_t element) {
-    std::optional<PlannedCrash>& planned = cluster_[index].process.planned_crash;
-    if (planned && planned->element == element) {
-        planned.reset();
-    }
+    cluster_[index].spare(element);
 }
 
 // ---------------------------------------------------------------------------------------------

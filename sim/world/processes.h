@@ -31,8 +31,6 @@ public:
     bool crash(std::uint32_t host, CrashKind kind, CrashShape shape = CrashShape::drawn) override {
         return crash_with(host, kind, Survival{shape, {}});
     }
-    /// A simulation has only the current version; a run that needs another is void.
-    void install(std::uint32_t, BrokerVersion) override {}
     bool crash_in_step(std::uint32_t host, CrashKind kind, CrashShape shape,
                        std::uint32_t element) override;
     void spare(std::uint32_t host, std::uint32_t element) override;

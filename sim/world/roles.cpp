@@ -99,7 +99,7 @@ std::vector<std::uint32_t> Cluster::hosts_in_role(TargetKind role, std::uint32_t
     add(ArmOn::sync, host.disk->operations().sync_in_flight());
     add(ArmOn::queued_request, host.node()->admitted_bytes() > 0);
     add(ArmOn::recovery, is_asked(ArmOn::recovery) && !host.node()->serving());
-    add(ArmOn::shutdown, host.process.stopping);
+    add(ArmOn::shutdown, host.running.stopping);
     add_if_any(ArmOn::group_window, [](const broker::Replica& replica) {
         return replica.wal().writer().has_open_group();
     });

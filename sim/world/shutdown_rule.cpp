@@ -36,7 +36,7 @@ ShutdownRule::ShutdownRule(const Setting& setting, RunChecks& checks, Duration s
       watches_(setting.config.brokers) {}
 
 void ShutdownRule::look(const Host& host) {
-    if (!host.process.stopping) {
+    if (!host.running.stopping) {
         return;
     }
     Time const now = setting_.now();
@@ -44,7 +44,7 @@ void ShutdownRule::look(const Host& host) {
     ShutdownWatch::View const view{
         .incarnation = host.incarnation,
         .state = host.node()->state(),
-        .is_delayed = host.is_delayed(now) || now < host.process.busy_until,
+        .is_delayed = host.is_delayed(now) || now < host.running.busy_until,
         .disk_ops = disk.submitted(),
         .is_disk_busy = !disk.none_in_flight(),
         .has_open_batches = has_open_batches(host, setting_.topics)};

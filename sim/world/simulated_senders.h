@@ -1,8 +1,8 @@
 // SimulatedSenders: the workload's view of simulated producers.
 #pragma once
 
+#include "sim/kernel/senders.h"
 #include "sim/world/client_set.h"
-#include "sim/world/senders.h"
 
 #include <cstdint>
 

@@ -6,8 +6,8 @@
 // cluster has settled.
 #pragma once
 
-#include "sim/oracle/invariants/violation.h"
 #include "sim/oracle/model/model.h"
+#include "sim/rules/violation.h"
 #include "sim/world/host.h"
 #include "sim/world/setting.h"
 

@@ -4,8 +4,9 @@
 #include "broker_core/base/check.h"
 #include "sim/engine/check_tripped.h"
 #include "sim/engine/content_hash.h"
+#include "sim/engine/observer.h"
 #include "sim/faults/fault_engine.h"
-#include "sim/oracle/observer.h"
+#include "sim/kernel/machines.h"
 #include "sim/world/announcements.h"
 #include "sim/world/check_place.h"
 #include "sim/world/cluster.h"
@@ -84,17 +85,7 @@ void Steps::step(Host& host, const broker::Event& event) {
         return;
     }
     std::uint64_t const submitted = host.disk->operations().submitted();
-    ++host.activity.steps;
-    if (host.clock.changed()) [[unlikely]] {
-        host.clock.credit([this](std::uint32_t element) { faults_.mark_effective(element); });
-    }
-    if (std::optional<Strengths::Strength> const slow = host.limits.slowness.cpu.strongest()) {
-        host.process.busy_until = setting_.now() + Duration{slow->value};
-        host.process.slow_step = {setting_.now() + Duration{slow->value}, slow->element};
-    }
-    if (host.process.timers.next().is_late) [[unlikely]] {
-        credit_late_timer(host, setting_.now(), faults_);
-    }
+    begin_step(host, setting_.now(), faults_);
     broker::Instant const clock = host.clock.at(setting_.now());
     broker::NodeState const began_in = host.node()->state();
     host.process.event = &event;
@@ -171,7 +162,7 @@ void Steps::credit_memory(Host& host) {
     }
     bool const damage_met =
         host.disk->faults().damage.bad_reads() > host.process.trouble_before.damage;
-    const ProcessTimers::Timer& timer = host.process.timers.next();
+    const ProcessTimers::Timer& timer = host.running.timers.next();
     if (checks_.enabled()) {
         BrokerStep const step{done.event, done.clock, damage_met, done.began_in,
                               timer.is_late ? timer.deadline : Time::never()};
@@ -187,7 +178,7 @@ void Steps::credit_memory(Host& host) {
     bool const has_effects =
         !host.network.effects.empty() || host.disk->operations().submitted() != done.submitted;
     host.activity.steps_with_effects += has_effects ? 1U : 0U;
-    if (has_effects && host.process.planned_crash) {
+    if (has_effects && host.running.planned_crash) {
         crash_inside(host, done.submitted);
         return;
     }
@@ -265,24 +256,9 @@ void Steps::record_leaders(const Host& host) {
 }
 
 void Steps::crash_inside(Host& host, std::uint64_t submitted) {
-    // Disk operations and messages of the step, in the order in which the node asked for them.
-    std::vector<Effect>& effects = host.network.effects;
-    std::uint64_t const on_disk = host.disk->operations().submitted() - submitted;
-    std::uint64_t const total = on_disk + effects.size();
-    std::uint64_t const kept = host.draws.cut_steps.below(total);
-    std::size_t messages = 0;
-    while (messages < effects.size() && effects[messages].disk_ops - submitted + messages < kept) {
-        ++messages;
-    }
-    std::uint64_t const disk_kept = std::min(kept - messages, on_disk);
-    setting_.trace.line([&] {
-        return fmt::format("n{}/{} crashes inside a step: {} of {} effects happen", host.number,
-                           host.incarnation, kept, total);
-    });
-    effects.resize(messages);
-    host.disk->retract(on_disk - disk_kept);
+    cut_step(host, host.network.effects, submitted, setting_.trace);
     release_effects(host);
-    PlannedCrash const planned = *host.process.planned_crash;
+    PlannedCrash const planned = *host.running.planned_crash;
     if (processes_.crash(host.index(), planned.kind, planned.shape)) {
         faults_.mark_effective(planned.element);
     }
@@ -329,7 +305,7 @@ void Steps::release_effects(Host& host) {
     }
     // Check the answered connections only after a complete step; a planned crash cuts the step
     // short.
-    if (!host.process.planned_crash) {
+    if (!host.running.planned_crash) {
         for (const Effect& effect : effects) {
             if (effect.kind == Effect::Kind::response &&
                 setting_.network.connections().at(effect.to).reaches(host.incarnation)) {

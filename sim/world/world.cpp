@@ -4,8 +4,8 @@
 #include "broker_core/base/check.h"
 #include "broker_core/base/hash.h"
 #include "sim/engine/check_tripped.h"
+#include "sim/engine/observer.h"
 #include "sim/engine/work_text.h"
-#include "sim/oracle/observer.h"
 #include "sim/world/accounting.h"
 #include "sim/world/disk_drain.h"
 #include "sim/world/memory_rule.h"
@@ -55,7 +55,7 @@ World::World(const RunConfig& config, const Checks& checks, Trace& trace,
       network_{config.seed,    config.brokers,        clients_of(config),
                config.latency, config.client_latency, scheduler_},
       recorder_{config.run_id, topics_, clients_of(config)},
-      setting_{config_, topics_, phase_, trace_, scheduler_, network_, recorder_},
+      setting_{{config_, phase_, trace_, scheduler_, network_}, topics_, recorder_},
       parts_{setting_, checks, *this},
       power_cuts_{setting_,         parts_.checks,          parts_.cluster,
                   parts_.processes, intervention.power_cut, intervention.disk_events},
@@ -169,7 +169,7 @@ void World::spill_and_branch() {
     if (parts_.checks.enabled() && phase_ == Phase::run && parts_.progress.due()) {
         parts_.progress.look();
     }
-    parts_.delivery.count(work);
+    parts_.machines.count(work);
     handle(work);
     power_cuts_.after_event();
 }

@@ -8,11 +8,11 @@
 // The judge comes after.
 #pragma once
 
+#include "sim/kernel/seed_switches.h"
 #include "sim/world/intervention.h"
 #include "sim/world/outcome.h"
 #include "sim/world/parts.h"
 #include "sim/world/power_cuts.h"
-#include "sim/world/seed_switches.h"
 #include "sim/world/setting.h"
 #include "sim/world/spiller.h"
 

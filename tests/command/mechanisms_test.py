@@ -65,7 +65,7 @@ def symptoms_of(tmp_path, bug, wanted):
 
 
 def test_each_mechanism_is_listed():
-    header = Path(ROOT, "sim/oracle/post_mortem/mechanism.h").read_text()
+    header = Path(ROOT, "sim/rules/mechanism.h").read_text()
     listed = re.findall(r"^    X\((\w+),", header, flags=re.MULTILINE)
     assert listed == list(PLANTED_BUGS), \
         f"each mechanism has its planted bug: {set(listed) ^ set(PLANTED_BUGS)}"

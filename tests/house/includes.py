@@ -42,27 +42,31 @@ SCENARIOS = {
     "doc": {"syntax", "format"},
 }
 
+KERNEL = {"engine", "devices", "rules", "faults", "kernel"}
 HARNESS = {"process", "planted", "harness"}
 # The simulator, from the bottom up: which of its rooms a room may include from.
 ROOMS = {
     "engine": set(),
     "devices": {"engine"},
+    "rules": {"engine"},
+    "faults": {"engine", "devices"},
+    "kernel": {"engine", "devices", "rules", "faults"},
     "clients": {"engine", "devices"},
-    "oracle": {"engine", "devices", "clients"},
+    "oracle": {"engine", "devices", "rules", "clients"},
     "drills": {"engine", "devices"},
-    "faults": {"engine", "devices", "oracle"},
-    "world": {"engine", "devices", "clients", "oracle", "drills", "faults"},
-    "run": {"engine", "devices", "clients", "oracle", "faults", "world"},
+    "broker_faults": {"engine", "devices", "rules", "faults", "oracle"},
+    "world": KERNEL | {"clients", "oracle", "drills", "broker_faults"},
+    "run": KERNEL | {"clients", "oracle", "world"},
     "enumerate": {"engine", "devices", "clients", "world", "run"},
     "process": {"engine"},
     "planted": {"process"},
-    "harness": {"engine", "oracle", "run", "process", "planted"},
+    "harness": {"engine", "rules", "run", "process", "planted"},
     "coverage": {"process"},
-    "locate": {"engine", "oracle", "run", "coverage"} | HARNESS,
-    "search": {"engine", "oracle", "run", "coverage"} | HARNESS,
+    "locate": {"engine", "rules", "run", "coverage"} | HARNESS,
+    "search": {"engine", "rules", "run", "coverage"} | HARNESS,
     "campaign": {"run", "coverage", "search"} | HARNESS,
     "mutants": {"run", "coverage", "search"} | HARNESS,
-    "live": {"engine", "devices", "clients", "oracle", "faults", "world", "run"} | HARNESS,
+    "live": KERNEL | {"clients", "oracle", "broker_faults", "world", "run"} | HARNESS,
     "command": {"engine", "run", "enumerate", "coverage", "locate", "campaign", "mutants",
                 "live"} | HARNESS,
 }
@@ -73,14 +77,16 @@ def allow(parent, table, outside):
         ALLOWED[parent + folder] = outside | {parent + name for name in beside}
 
 
+ALLOWED["systems"] = set()  # adapters use only the public interface
 allow("reports/", REPORTS, {"files", "broker_core/base"})
-allow("scenarios/src/", SCENARIOS, {"faults", "files", "broker_core/base"})
+allow("scenarios/src/", SCENARIOS, {"faults", "files", "systems", "broker_core/base"})
 ALLOWED["scenarios/src/doc"].add("reports/terms")
 ALLOWED["scenarios/src/format"].add("reports/terms")
 allow("sim/", ROOMS, set(ALLOWED) - {"broker_core/posix"})
-# Time, disks and networks must serve any system, so they know nothing of Raft, the WAL or Kafka.
-allow("sim/", {room: ROOMS[room] for room in ("engine", "devices")},
-      {"broker_core/base", "broker_core/env", "faults", "scenarios/src/format"})
+# The kernel must serve any system, so it knows nothing of Raft, the WAL or Kafka.
+allow("sim/", {room: ROOMS[room] for room in KERNEL},
+      {"broker_core/base", "broker_core/env", "faults", "systems", "scenarios/src/format",
+       "reports/terms", "reports/history", "reports/diagnosis"})
 ALLOWED["sim/live"].add("broker_core/posix")  # it starts and watches real processes
 
 # The generator of the reference prints the tables of the scenario format and brokerd's settings.

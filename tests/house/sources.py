@@ -16,7 +16,8 @@ DETERMINISTIC = ("broker_core/", "sim/", "faults/", "scenarios/")
 AROUND_RUNS = re.compile(
     r"broker_core/posix/|"
     r"sim/(process|planted|harness|coverage|locate|search|campaign|mutants|live|command)/|"
-    r"scenarios/src/\w+/(extends|library|parser)\.(h|cpp)$")  # load and store files
+    r"sim/kernel/fiber\.(h|cpp)$|"  # limits the processor time of a step
+    r"scenarios/src/\w+/(extends|library|parser|systems)\.(h|cpp)$")  # load and store files
 BANNED_HEADERS = {
     "thread", "mutex", "shared_mutex", "condition_variable", "atomic", "future", "random",
     "chrono", "ctime", "time.h", "sys/time.h", "filesystem", "fstream", "unordered_map",

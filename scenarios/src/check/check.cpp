@@ -7,6 +7,7 @@ namespace brokersim {
 
 void check_meaning(Findings& findings, const JsonValue& root, const Scenario& scenario) {
     Meaning m{findings, root, scenario};
+    check_system(m);
     check_references(m);
     check_topics(m);
     check_workload(m);

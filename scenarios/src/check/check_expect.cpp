@@ -2,6 +2,7 @@
 #include "broker_core/base/probes.h"
 #include "scenarios/src/check/meaning.h"
 #include "scenarios/src/format/properties.h"
+#include "scenarios/src/format/systems.h"
 #include "scenarios/src/syntax/suggest.h"
 
 #include <fmt/format.h>
@@ -128,11 +129,15 @@ void check_probes(Meaning& m, const std::vector<std::string>& names, const std::
         auto const judged = judge_notes();
         bool const note =
             notes && std::find(judged.begin(), judged.end(), names[i]) != judged.end();
-        if (note || broker::probe_named(names[i])) {
+        if (note || broker::probe_named(names[i]) ||
+            std::ranges::contains(system_probes(), names[i])) {
             continue;
         }
         std::vector<Candidate> candidates;
         for (std::string_view const probe : broker::probe_names) {
+            candidates.push_back({probe});
+        }
+        for (std::string_view const probe : system_probes()) {
             candidates.push_back({probe});
         }
         for (std::string_view const name : judged) {
@@ -160,7 +165,8 @@ void check_expect(Meaning& m) {
         m.error("/expect/holds", "SCN211", "a scenario with a planted bug must expect to find it",
                 "write \"violates\" instead of \"holds\"");
     }
-    if (whole && expect.kind != ExpectSpec::Kind::holds && !planted && !demonstration) {
+    if (whole && expect.kind != ExpectSpec::Kind::holds && !planted && !demonstration &&
+        m.scenario.system == nullptr) {
         m.error("/expect", "SCN211",
                 "only a scenario with a planted bug, or a demonstration, may expect a failure",
                 "add \"plant\", or the tag \"demonstration\"");

@@ -33,6 +33,8 @@ struct Meaning {
 
 bool contains(const std::vector<std::string>& list, std::string_view word);
 
+// Refuses what the system of the scenario cannot support.
+void check_system(Meaning& m);
 // Warnings about keys without effect.
 void check_effects(Meaning& m);
 // Checks of the cluster, the workload and the broker settings.

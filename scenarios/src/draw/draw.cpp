@@ -7,6 +7,7 @@
 #include "scenarios/src/format/knobs.h"
 #include "scenarios/src/format/run_config.h"
 #include "scenarios/src/format/scalar.h"
+#include "scenarios/src/format/systems.h"
 
 #include <fmt/format.h>
 
@@ -62,7 +63,7 @@ std::int64_t draw_key(Draws& draws, std::string_view place, std::string_view key
 
 void draw_topics(Draws& draws, const ClusterSpec& cluster, RunConfig& run) {
     for (const TopicSpec& spec : cluster.topics) {
-        broker::TopicConfig topic{.replication_factor = 3};
+        broker::TopicConfig topic{.replication_factor = run.system == nullptr ? 3 : run.brokers};
         draw_keys(draws, "/cluster/topics/" + spec.name, key_tables::topic_keys, spec, topic);
         topic.replication_factor = std::min(topic.replication_factor, run.brokers);
         topic.min_insync_replicas = std::min(topic.min_insync_replicas, topic.replication_factor);
@@ -305,10 +306,38 @@ void draw_tuning(Draws& draws, const Scenario& scenario, RunConfig& run) {
     run.tuning.raft.heartbeat = std::min(run.tuning.raft.heartbeat, slowest);
 }
 
+void draw_settings(Draws& draws, const TuningSpec& tuning, RunConfig& run) {
+    for (const sys::Setting& setting : run.system->settings) {
+        std::string const key = qualified(*run.system, setting.name);
+        auto const named = std::ranges::find(tuning.knobs, key, &TuningSpec::Knob::name);
+        run.settings.push_back(
+            named == tuning.knobs.end()
+                ? setting.fallback
+                : draws.value("/tuning", *find_key("tuning", key), named->value));
+    }
+}
+
+/// Replaces the details of a random fault that only the broker has.
+void fit_to_system(Element& element) {
+    element.only = 0;
+    element.reassigns = false;
+    element.then = AfterMove::wait;
+    element.then_after = {};
+    if (!fits_systems(element.target.kind)) {
+        element.target = {.kind = TargetKind::one, .text = "one"};
+    }
+    if (!fits_systems(element.trigger.on)) {  // its time may be one without any work
+        element.trigger = {.at = element.trigger.at};
+    }
+}
+
 FaultPhase fault_phase_of(const RunConfig& run) {
     FaultPhase phase;
     phase.end = run.virtual_time - run.limits.stop_before_end;
-    phase.timeout = run.tuning.raft.election_timeout + run.tuning.raft.election_jitter;
+    phase.system = run.system;
+    phase.timeout = run.system != nullptr
+                        ? Duration{run.system->timeout.count()}
+                        : run.tuning.raft.election_timeout + run.tuning.raft.election_jitter;
     phase.brokers = run.brokers;
     phase.unsafe_wipe = run.limits.unsafe_wipe;
     for (const broker::TopicConfig& topic : run.topics) {
@@ -335,6 +364,11 @@ void draw_random_faults(Draws& draws, const FaultSpec& faults, const FaultPhase&
                            .aimed = draw("swarm_aimed", faults.swarm_aimed)};
     if (faults.swarm) {
         draw_swarm_faults(draws, style, faults.random, phase, plan);
+    }
+    for (Element& element : plan) {
+        if (phase.system != nullptr && !element.scripted) {
+            fit_to_system(element);
+        }
     }
 }
 
@@ -441,6 +475,7 @@ RunConfig draw_run(const Scenario& scenario, std::uint64_t seed) {
     Draws draws{seed, scenario.run.variation};
     RunConfig run;
     run.seed = seed;
+    run.system = scenario.system;
     run.run_id = broker::mix64(seed);
     draw_keys(draws, "/cluster", key_tables::cluster_keys, scenario.cluster, run);
     draw_keys(draws, "/run", key_tables::run_keys, scenario.run, run);
@@ -449,7 +484,11 @@ RunConfig draw_run(const Scenario& scenario, std::uint64_t seed) {
     draw_groups(draws, scenario.workload, run);
     draw_clocks(draws, scenario.cluster, run);
     draw_starts(draws, scenario.cluster, run);
-    draw_tuning(draws, scenario, run);
+    if (run.system == nullptr) {
+        draw_tuning(draws, scenario, run);
+    } else {
+        draw_settings(draws, scenario.tuning, run);
+    }
     draw_disks(draws, scenario.cluster, run);
     draw_clients(draws, scenario.workload, run);
     draw_steps(draws, scenario.workload, run);

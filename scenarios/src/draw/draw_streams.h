@@ -53,6 +53,7 @@ struct FaultPhase {
     std::vector<std::uint32_t> replicas;  // by partition id: replicas at the start
     std::span<const GroupConfig> groups;  // with any, the last partition holds the offsets
     std::span<const MemberConfig> members;
+    const sys::Description* system = nullptr;  // nullptr: the broker
 };
 
 /// Appends the elements of `fault` to the plan, ordered by time.

@@ -14,6 +14,7 @@
 #include "scenarios/src/draw/draw_streams.h"
 #include "scenarios/src/draw/swarm_classes.h"
 #include "scenarios/src/format/scalar.h"
+#include "scenarios/src/format/systems.h"
 
 #include <fmt/format.h>
 
@@ -29,6 +30,10 @@ constexpr std::size_t drawn_at_most = 1'000;
 
 Duration tenths(Duration timeout, std::int64_t tenths_of_it) {
     return timeout * tenths_of_it / 10;
+}
+
+bool fits(const FaultPhase& phase, FaultKind kind) {
+    return phase.system == nullptr || why_unfit(*phase.system, kind).empty();
 }
 
 /// Draws the chaos windows: the periods of the run phase in which faults occur. Quiet periods lie
@@ -84,7 +89,7 @@ std::vector<bool> draw_classes(Draws& draws) {
 
 /// Draws `count` classes by their probabilities. Crashes and network partitions keep their own,
 /// because most bugs need one of them to do harm.
-std::vector<bool> draw_few_classes(Draws& draws, std::int64_t count) {
+std::vector<bool> draw_few_classes(Draws& draws, std::int64_t count, const FaultPhase& phase) {
     std::span<const SwarmClass> const classes = swarm_classes();
     std::vector<bool> on(classes.size());
     std::vector<std::size_t> urn;
@@ -92,7 +97,7 @@ std::vector<bool> draw_few_classes(Draws& draws, std::int64_t count) {
     for (std::size_t i = 0; i < classes.size(); ++i) {
         if (classes[i].kind == FaultKind::crash || classes[i].kind == FaultKind::partition) {
             on[i] = random.below(100) < classes[i].on_percent;
-        } else {
+        } else if (fits(phase, classes[i].kind)) {
             urn.insert(urn.end(), classes[i].on_percent, i);
         }
     }
@@ -491,14 +496,14 @@ void draw_swarm_faults(Draws& draws, const SwarmStyle& style,
     std::vector<Window> const windows = draw_windows(draws, phase);
     std::span<const SwarmClass> const classes = swarm_classes();
     std::vector<bool> const on =
-        style.kinds > 0 ? draw_few_classes(draws, style.kinds) : draw_classes(draws);
+        style.kinds > 0 ? draw_few_classes(draws, style.kinds, phase) : draw_classes(draws);
     auto const is_replaced = [&](FaultKind kind) {
         return std::any_of(replaced.begin(), replaced.end(),
                            [kind](const RandomFault& fault) { return fault.kind == kind; });
     };
     std::vector<Element> drawn;
     for (std::size_t i = 0; i < classes.size(); ++i) {
-        if (!on[i] || is_replaced(classes[i].kind)) {
+        if (!on[i] || is_replaced(classes[i].kind) || !fits(phase, classes[i].kind)) {
             continue;
         }
         if (classes[i].every == 0) {

@@ -5,6 +5,7 @@
 #include "scenarios/src/format/key_tables.h"
 #include "scenarios/src/format/knobs.h"
 #include "scenarios/src/format/layout.h"
+#include "scenarios/src/format/systems.h"
 
 #include <fmt/format.h>
 
@@ -65,10 +66,22 @@ void check_why(Reading& in, Scenario& scenario) {
     }
 }
 
+void read_system(Reading& in, Scenario& scenario) {
+    if (std::optional<std::string> const name = in.text("system")) {
+        scenario.system =
+            find_system(*name).value_or(nullptr);  // the parser reports an unknown one
+    }
+}
+
+std::string write_system(const Writing& /*out*/, const Scenario& scenario) {
+    return scenario.system == nullptr ? "" : quote_json(scenario.system->name);
+}
+
 void read_knobs(Reading& in, TuningSpec& tuning) {
-    for (const KnobRow& knob : knob_table()) {
-        if (std::optional<Distribution> value = in.distribution(knob.key.key)) {
-            tuning.knobs.push_back({std::string{knob.key.key}, std::move(*value)});
+    for (const KeyRow* const knob : keys_of("tuning")) {
+        if (std::optional<Distribution> value =
+                knob->distribution ? in.distribution(knob->key) : std::nullopt) {
+            tuning.knobs.push_back({std::string{knob->key}, std::move(*value)});
         }
     }
 }
@@ -76,9 +89,9 @@ void read_knobs(Reading& in, TuningSpec& tuning) {
 std::string write_tuning(const Writing& out, const Scenario& scenario) {
     std::vector<std::string> members = write_members(out, tuning_keys, scenario.tuning);
     for (const TuningSpec::Knob& knob : scenario.tuning.knobs) {
-        const KnobRow* const found = find_knob(knob.name);
+        const KeyRow* const found = find_key("tuning", knob.name);
         CHECK(found != nullptr);
-        KeyOptions const row{found->key};
+        KeyOptions const row{*found};
         Writing const of_knob{.row = &row};
         add_member(members, of_knob, write_field(of_knob, knob.value));
     }
@@ -129,9 +142,12 @@ constexpr Key<Scenario> file_rows[] = {
         "scenario; default: 8 for a swarm, else 1").range(0, 10'000).omitted(Omit::from_hash),
     key<Scenario>("extends", any,
         "scenarios to inherit from: a path relative to this file, a name, or a list of them"),
+    key<Scenario>("system", text,
+        "the system under test: broker, libraft, sqlite, or your own; default: broker")
+        .read_by(read_system).written_by(write_system),
     section<&Scenario::cluster, cluster_keys>("cluster", "brokers, topics, network, disks, clocks"),
     section<&Scenario::workload, workload_keys>("workload", "what the clients do"),
-    section<&Scenario::tuning, tuning_keys>("tuning", "knobs of the broker: its settings")
+    section<&Scenario::tuning, tuning_keys>("tuning", "knobs of the system: its settings")
         .written_by(write_tuning),
     key<Scenario>("plant", texts, "a list with one planted bug, by id or name")
         .read_by(read_plant).written_by(write_plant),

@@ -3,6 +3,7 @@
 
 #include "scenarios/src/format/key_tables.h"
 #include "scenarios/src/format/knobs.h"
+#include "scenarios/src/format/systems.h"
 
 #include <algorithm>
 #include <map>
@@ -82,8 +83,15 @@ const KeyRow* find_key(std::string_view place, std::string_view key) {
     if (auto const found = rows.find({key, place}); found != rows.end()) {
         return found->second;
     }
-    const KnobRow* const knob = place == "tuning" ? find_knob(key) : nullptr;
-    return knob == nullptr ? nullptr : &knob->key;
+    if (place != "tuning") {
+        return nullptr;
+    }
+    if (const KnobRow* const knob = find_knob(key)) {
+        return &knob->key;
+    }
+    std::vector<const KeyRow*> const others = system_knobs();
+    auto const other = std::ranges::find(others, key, &KeyRow::key);
+    return other == others.end() ? nullptr : *other;
 }
 
 std::vector<KeyRow const*> keys_of(std::string_view place) {
@@ -92,6 +100,7 @@ std::vector<KeyRow const*> keys_of(std::string_view place) {
         for (const KnobRow& knob : knob_table()) {
             found.push_back(&knob.key);
         }
+        found.append_range(system_knobs());
     }
     const KeyRow* comment = nullptr;
     for (const KeyRow& row : key_table()) {

@@ -85,6 +85,11 @@ std::string shared_path(const std::string& path) {
     return uses_shared() ? shared_files() + "/" + path : path;
 }
 
+/// Its scenarios run only by name: they need optional modules, and some of them fail.
+std::string systems_folder() {
+    return shared_path("scenarios/systems");
+}
+
 }  // namespace
 
 const std::vector<std::string>& library_roots() {
@@ -137,6 +142,9 @@ FoundScenarios find_scenario(const std::string& name_or_path,
         return found;
     }
     found.paths = scenarios_below(roots, name_or_path);
+    if (found.paths.empty()) {
+        found.paths = scenarios_below({systems_folder()}, name_or_path);
+    }
     if (found.paths.size() == 1) {
         return found;
     }
@@ -152,7 +160,9 @@ FoundScenarios find_scenario(const std::string& name_or_path,
         return found;
     }
     std::vector<std::string> names;
-    for (const std::string& path : scenarios_below(roots, std::nullopt)) {
+    std::vector<std::string> searched = roots;
+    searched.push_back(systems_folder());
+    for (const std::string& path : scenarios_below(searched, std::nullopt)) {
         names.push_back(fs::path{path}.stem().string());
     }
     std::vector<Candidate> candidates;

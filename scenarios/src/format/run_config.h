@@ -170,6 +170,9 @@ struct RunConfig {
     /// precedes created ones. A run without members has none.
     std::optional<std::uint32_t> offsets_partition;
     std::vector<Reseed> reseeds;  // ascending by time
+
+    const sys::Description* system = nullptr;  // nullptr: the broker
+    std::vector<std::int64_t> settings;        // in the order of that description
 };
 
 /// Draws a run. Each value has a random stream named by its JSON pointer, so adding, moving or

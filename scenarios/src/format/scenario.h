@@ -21,6 +21,10 @@
 
 namespace brokersim {
 
+namespace sys {
+struct Description;
+}
+
 /// A field of a fault, or of a step's trigger, that a file can give as a distribution.
 enum class ElementField : std::uint8_t { at, not_before, after, lasts, grace, by, factor };
 
@@ -315,8 +319,9 @@ struct Scenario {
     std::string why;
     std::vector<std::string> tags;
     std::vector<std::string> covers;
-    std::optional<std::uint64_t> weight;  // in a campaign; none: the default
-    std::string path;                     // the file that the scenario was read from
+    std::optional<std::uint64_t> weight;       // in a campaign; none: the default
+    std::string path;                          // the file that the scenario was read from
+    const sys::Description* system = nullptr;  // nullptr: the broker
     ClusterSpec cluster;
     WorkloadSpec workload;
     TuningSpec tuning;

@@ -2,6 +2,7 @@
 #include "broker_core/base/probes.h"
 #include "scenarios/src/format/key_tables.h"
 #include "scenarios/src/format/properties.h"
+#include "scenarios/src/format/systems.h"
 #include "scenarios/src/format/writer.h"
 
 #include <fmt/format.h>
@@ -85,7 +86,8 @@ constexpr Table<Trigger> when_keys{"when", when_rows};
 constexpr Table<Trigger> arm_keys{"arm", arm_rows};
 
 void check_event(Findings& findings, const JsonValue& event, const std::string& pointer) {
-    auto const events = world_events();
+    std::vector<std::string_view> events = system_probes();
+    events.append_range(world_events());
     if (!event.is(JsonValue::Kind::string) || broker::probe_named(event.text) ||
         std::ranges::find(events, event.text) != events.end()) {
         return;

@@ -8,6 +8,7 @@
 #include "scenarios/src/format/key_tables.h"
 #include "scenarios/src/format/matrix.h"
 #include "scenarios/src/format/properties.h"
+#include "scenarios/src/format/systems.h"
 #include "scenarios/src/format/writer.h"
 
 #include <fmt/format.h>
@@ -88,6 +89,9 @@ void set_plant(Findings& findings, const JsonValue& root, const std::string& bug
         findings.add(root.span, "", std::move(*unknown));
         return;
     }
+    if (scenario.system != nullptr) {
+        findings.error(root.span, "", "SCN236", "planted bugs are patches of the broker");
+    }
     scenario.plant = bug;
     scenario.expect = {.kind = ExpectSpec::Kind::violates,
                        .violates = std::string{any_property},
@@ -99,13 +103,28 @@ void set_plant(Findings& findings, const JsonValue& root, const std::string& bug
     scenario.hash = hash_scenario(scenario);
 }
 
+/// Without its system, the knobs and probes of a scenario cannot be read.
+bool has_known_system(Findings& findings, const JsonValue& root) {
+    const JsonMember* const named = root.find("system");
+    if (named == nullptr || !named->value.is(JsonValue::Kind::string)) {
+        return true;
+    }
+    auto const system = find_system(named->value.text);
+    if (!system) {
+        findings.error(named->value.span, "/system", "SCN237",
+                       fmt::format("the system {} is not available", quote_json(named->value.text)),
+                       system.error());
+    }
+    return system.has_value();
+}
+
 ParseOutcome parse(ChildPath at, const std::optional<std::string>& text) {
     std::string const variation = take_path_option(at.suffix, variation_mark);
     std::string const bug = take_path_option(at.suffix, plant_mark);
     Findings findings;
     ParseOutcome outcome;
     std::optional<JsonValue> const root = load_tree(findings, at.path, text);
-    if (root) {
+    if (root && has_known_system(findings, *root)) {
         std::vector<MatrixChild> const matrix = read_matrix(findings, *root);
         if (!matrix.empty()) {
             outcome.scenario = read_children(findings, *root, matrix, at, outcome.children);

@@ -182,6 +182,15 @@ constexpr std::array table = {
     CodeRow{"SCN235", "a variation that cannot be read",
             "A guided search writes run.variation. Copy it whole from its command or its bundle.",
             R"("variation": "future:2500000")", R"("variation": "future:2500000:9f3c")"},
+    CodeRow{"SCN236", "a key, fault, target or event that the system cannot support",
+            "A system other than the broker has one log and simple clients, and the simulator "
+            "knows only the facts that it reports. The message gives the reason.",
+            "", ""},
+    CodeRow{
+        "SCN237", "a system that this program does not have",
+        "Your own system is in the program that brokersim_add_system() builds. libraft and "
+        "sqlite are modules, which need the headers of those libraries when brokersim is built.",
+        R"("system": "kafka")", R"("system": "broker")"},
 };
 
 }  // namespace

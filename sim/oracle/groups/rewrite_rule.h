@@ -6,7 +6,7 @@
 #pragma once
 
 #include "broker_core/broker/node.h"
-#include "sim/oracle/invariants/violation.h"
+#include "sim/rules/violation.h"
 
 #include <cstdint>
 

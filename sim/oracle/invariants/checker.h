@@ -39,7 +39,7 @@ public:
           network_{evidence.network} {}
 
 protected:
-    /// Counts a check, and reports a violation unless `holds`: see sim/oracle/report.h.
+    /// Counts a check, and reports a violation unless `holds`: see sim/rules/report.h.
     template <class... Arguments>
     [[gnu::always_inline]] bool require(RuleId id, bool holds, Culprit culprit,
                                         fmt::format_string<const Arguments&...> predicate,

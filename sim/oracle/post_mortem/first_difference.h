@@ -5,7 +5,7 @@
 #include "broker_core/broker/node.h"
 #include "sim/devices/virtual_disk.h"
 #include "sim/oracle/model/model.h"
-#include "sim/oracle/post_mortem/mechanism.h"
+#include "sim/rules/mechanism.h"
 
 namespace brokersim {
 

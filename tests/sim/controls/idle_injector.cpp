@@ -1,7 +1,7 @@
 // make_fault as the linker sees it: the real one, or one whose fault does nothing.
 #include "idle_injector.h"
 
-#include "sim/faults/active_fault.h"
+#include "sim/broker_faults/broker_faults.h"
 
 #include <utility>
 

@@ -1,0 +1,181 @@
+// Refuses the keys, faults, targets and events that the system of a scenario cannot support.
+#include "faults/kinds.h"
+#include "scenarios/src/check/meaning.h"
+#include "scenarios/src/format/key_tables.h"
+#include "scenarios/src/format/knobs.h"
+#include "scenarios/src/format/systems.h"
+#include "scenarios/src/format/writer.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace brokersim {
+namespace {
+
+std::string_view system_of(const Meaning& m) {
+    return m.scenario.system == nullptr ? broker_name : m.scenario.system->name;
+}
+
+void refuse(Meaning& m, const std::string& at, std::string_view what, std::string_view why) {
+    if (m.good({at})) {
+        m.error(at, "SCN236", fmt::format("the system {} cannot take {}", system_of(m), what),
+                std::string{why}, m.written("", "system") ? "/system" : "");
+    }
+}
+
+/// Refuses each key of the table, except those of `allowed`, that differs from its default. A
+/// resolved file states all keys.
+template <class Spec>
+void allow_keys(Meaning& m, const std::string& at, const key_tables::Table<Spec>& table,
+                const Spec& spec, std::string_view allowed) {
+    static const Spec usual;
+    for (const key_tables::Key<Spec>& row : table.keys) {
+        key_tables::Writing const out{.scenario = &m.scenario, .row = &row};
+        if (row.write != nullptr && !std::ranges::contains(words_of({.words = allowed}), row.key) &&
+            row.write(out, spec) != row.write(out, usual)) {
+            refuse(m, pointer_to(at, row.key), "the key " + quote_json(row.key),
+                   "only the broker and its Kafka clients have it");
+        }
+    }
+}
+
+void check_own_event(Meaning& m, std::string_view event, const std::string& at) {
+    bool const is_own = event.starts_with(fmt::format("{}.", system_of(m)));
+    if (std::ranges::contains(system_probes(), event) && !is_own) {
+        refuse(m, at, "the probe " + quote_json(event), "another system has it");
+    } else if (m.scenario.system != nullptr && !is_own && !event.starts_with("judge.") &&
+               !std::ranges::contains(events_of_systems(), event)) {
+        refuse(m, at, "the event " + quote_json(event),
+               fmt::format("it has its own probes, and {}", fmt::join(events_of_systems(), ", ")));
+    }
+}
+
+void check_own_target(Meaning& m, const Target& target, const std::string& at) {
+    if (m.scenario.system != nullptr && !fits_systems(target.kind)) {
+        refuse(m, at, "the target " + quote_json(target.text), "no fact names that role");
+    }
+}
+
+void check_own_trigger(Meaning& m, const Trigger& trigger, const std::string& at) {
+    if (trigger.kind == Trigger::Kind::when) {
+        check_own_event(m, trigger.event, at + "/when/event");
+        check_own_target(m, trigger.target.value_or(Target{}), at + "/when/target");
+    } else if (m.scenario.system != nullptr && trigger.kind == Trigger::Kind::arm &&
+               !fits_systems(trigger.on)) {
+        refuse(m, at + "/arm/on", quote_json(name_of(trigger.on)), "no fact shows that work");
+    }
+}
+
+/// kind_at: the pointer of the value that names the kind.
+void check_own_fault(Meaning& m, FaultKind kind, const Element& element, const std::string& at,
+                     const std::string& kind_at) {
+    if (m.scenario.system == nullptr) {
+        return;
+    }
+    if (std::string_view const why = why_unfit(*m.scenario.system, kind); !why.empty()) {
+        refuse(m, kind_at, fmt::format("the fault {}", name_of(kind)), why);
+        return;
+    }
+    if (element.only != 0) {
+        refuse(m, at + "/only", "the key \"only\"", "the simulator cannot read its messages");
+    }
+    if (element.reassigns || element.then != AfterMove::wait || element.asks_early ||
+        element.version != BrokerVersion::same || element.error_at != ErrorAt::any) {
+        refuse(m, at + "/args", "these arguments",
+               "only the broker has reassigns, then, asks_early, version and error_at");
+    }
+}
+
+void check_own_faults(Meaning& m) {
+    const FaultSpec& faults = m.scenario.faults;
+    for (std::size_t i = 0; i < faults.script.size(); ++i) {
+        const Element& element = faults.script[i];
+        std::string const at = pointer_to("/faults/script", i);
+        check_own_fault(m, element.kind, element, at, at + "/do");
+        check_own_trigger(m, element.trigger, at);
+        check_own_target(m, element.target, at + "/target");
+        for (const std::vector<Target>& side : element.groups) {
+            for (const Target& target : side) {
+                check_own_target(m, target, at + "/topology");
+            }
+        }
+    }
+    for (const RandomFault& fault : faults.random) {
+        std::string const at = pointer_to("/faults/random", name_of(fault.kind));
+        check_own_fault(m, fault.kind, fault.arguments, at, at);
+        for (const Target& target : fault.targets) {
+            check_own_target(m, target, at + "/target");
+        }
+        for (const std::string& event : fault.events) {
+            check_own_event(m, event, at + "/events");
+        }
+    }
+}
+
+void check_own_cluster(Meaning& m) {
+    using namespace key_tables;
+    const Scenario& scenario = m.scenario;
+    const ClusterSpec& cluster = scenario.cluster;
+    if (m.most_brokers() > scenario.system->nodes_max) {
+        refuse(m, "/cluster/brokers", fmt::format("{} nodes", m.most_brokers()),
+               fmt::format("set \"brokers\" of \"cluster\" to at most {}",
+                           scenario.system->nodes_max));
+    }
+    if (cluster.topics.size() > 1) {
+        refuse(m, "/cluster/topics", "several topics", "it has one log");
+    }
+    for (std::size_t i = 0; i < cluster.topics.size(); ++i) {
+        allow_keys(m, pointer_to("/cluster/topics", i), topic_keys, cluster.topics[i], "name");
+    }
+    allow_keys(m, "/cluster", cluster_keys, cluster, "brokers topics network disk clocks start");
+    allow_keys(m, "/cluster/disk", disk_keys, cluster, "write sync read sector profile mixed");
+    for (DiskProfile const profile : {DiskProfile::liar, DiskProfile::full}) {
+        if (cluster.disk_profile == Distribution::fixed(to_number(profile)) ||
+            std::ranges::contains(cluster.disk_profile.values(), to_number(profile))) {
+            refuse(m, "/cluster/disk/profile", "the profiles liar and full",
+                   "only the broker tells the simulator which loss or standstill they excuse");
+        }
+    }
+    allow_keys(m, "/workload", workload_keys, scenario.workload,
+               "producers consumers messages rate payload retry_backoff request_timeout steps");
+    allow_keys(m, "/faults", fault_keys, scenario.faults,
+               "script random swarm swarm_kinds swarm_pace swarm_aimed limits");
+    allow_keys(m, "/faults/limits", limit_keys, scenario.faults.limits,
+               "keep_quorum max_down stop_before_end");
+    allow_keys(m, "/tuning", tuning_keys, scenario.tuning, "");
+    if (!scenario.plant.empty()) {
+        refuse(m, "/plant", "a planted bug", "planted bugs are patches of the broker");
+    }
+}
+
+}  // namespace
+
+void check_system(Meaning& m) {
+    const Scenario& scenario = m.scenario;
+    if (scenario.system != nullptr) {
+        check_own_cluster(m);
+    }
+    for (const TuningSpec::Knob& knob : scenario.tuning.knobs) {
+        if (scenario.system == nullptr ? find_knob(knob.name) == nullptr
+                                       : !knob.name.starts_with(scenario.system->name + ".")) {
+            refuse(m, "/tuning/" + knob.name, "the knob " + quote_json(knob.name),
+                   "another system has it");
+        }
+    }
+    check_own_faults(m);
+    for (std::size_t i = 0; i < scenario.workload.steps.size(); ++i) {
+        const StepSpec& step = scenario.workload.steps[i];
+        std::string const at = pointer_to("/workload/steps", i);
+        check_own_trigger(m, step.when.value_or(Trigger{}), at);
+        check_own_target(m, step.via.value_or(Target{}), at + "/via");
+    }
+    for (const auto& [key, probes] : {std::pair{"/expect/reaches", &scenario.expect.reaches},
+                                      std::pair{"/expect/sometimes", &scenario.expect.sometimes}}) {
+        for (std::size_t i = 0; i < probes->size(); ++i) {
+            check_own_event(m, (*probes)[i], pointer_to(key, i));
+        }
+    }
+}
+
+}  // namespace brokersim

@@ -1,0 +1,44 @@
+// The systems that a scenario can name besides the broker, and which faults fit them.
+#pragma once
+
+#include "faults/fault.h"
+#include "scenarios/src/format/keys.h"
+#include "systems/system.h"
+
+#include <expected>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace brokersim {
+
+/// The default of the key "system".
+inline constexpr std::string_view broker_name = "broker";
+
+/// Lets scenarios name the system, for as long as the program runs. Throws std::invalid_argument if
+/// the description is wrong.
+void add_system(sys::Description system);
+
+/// find_system() calls `load` for a name that was not added. It returns the system, or else a hint
+/// for the user. Call this before any other thread parses a scenario.
+using LoadSystem = std::expected<sys::Description, std::string> (*)(const std::string& name);
+void load_systems_with(LoadSystem load);
+
+/// Returns nullptr for the broker. The error is a hint for the user.
+std::expected<const sys::Description*, std::string> find_system(const std::string& name);
+
+/// How scenarios call a setting or probe of a system: "libraft.pre_vote".
+std::string qualified(const sys::Description& system, std::string_view name);
+/// The keys of "tuning" of all systems that were added or found.
+std::vector<const KeyRow*> system_knobs();
+/// The probes of those systems.
+std::vector<std::string_view> system_probes();
+/// The events that the simulator derives from the facts and processes of any system.
+std::vector<std::string_view> events_of_systems();
+
+/// Empty if the kind of fault fits the system.
+std::string_view why_unfit(const sys::Description& system, FaultKind kind);
+bool fits_systems(ArmOn work);
+bool fits_systems(TargetKind target);
+
+}  // namespace brokersim

@@ -1,0 +1,76 @@
+// Draws the duration of each disk operation, and applies slow_disk and disk_stall faults to it.
+#include "sim/kernel/disk_schedule.h"
+
+#include "broker_core/base/check.h"
+#include "sim/devices/operation_text.h"
+#include "sim/faults/fault_engine.h"
+#include "sim/kernel/machine.h"
+
+#include <algorithm>
+
+namespace brokersim {
+
+void DiskSchedule::schedule(Op op, std::uint32_t slot) {
+    HeldOperation const operation{slot, draw_duration(op)};
+    if (start_) {
+        start_->pending.push_back(operation);
+    } else {
+        release(operation);
+    }
+}
+
+Duration DiskSchedule::draw_duration(Op op) {
+    const RunConfig& config = run_.config;
+    const Distribution& distribution = op == Op::sync                       ? config.disk_sync
+                                       : op == Op::read && config.disk_read ? *config.disk_read
+                                                                            : config.disk_write;
+    std::int64_t const drawn = distribution.draw(host_.draws.disk_times);
+    Duration takes = Duration{drawn} * config.disks[host_.index()].slowness;
+    std::optional<Strengths::Strength> const slowed = host_.limits.slowness.disk.strongest();
+    host_.activity.disk_timed += drawn > 0 ? 1 : 0;
+    if (slowed && slowed->value > 1 && drawn > 0) {
+        takes = takes * slowed->value;
+        host_.running.slowed_until = std::max(host_.running.slowed_until, run_.now() + takes);
+        faults_.mark_effective(slowed->element);
+    }
+    return takes;
+}
+
+void DiskSchedule::release(const HeldOperation& operation) {
+    if (meets_stall(host_, run_.now(), faults_)) {
+        host_.running.held_ops.push_back(operation);
+        return;
+    }
+    run_.scheduler.push(run_.now() + operation.takes, Work{WorkKind::disk_done, host_.index(),
+                                                           host_.incarnation, operation.slot});
+}
+
+std::size_t DiskSchedule::pending() const {
+    return host_.disk->operations().in_flight();
+}
+
+broker::DiskDone DiskSchedule::wait() {
+    CHECK(start_ && !start_->pending.empty());
+    auto const first = std::ranges::min_element(start_->pending, {}, &HeldOperation::takes);
+    HeldOperation const operation = *first;
+    start_->pending.erase(first);
+    start_->waited += operation.takes;
+    for (HeldOperation& other : start_->pending) {
+        other.takes = other.takes - operation.takes;
+    }
+    run_.trace.line([&] { return operation_text(*host_.disk, operation.slot); });
+    broker::DiskDone done = host_.disk->complete(operation.slot);
+    run_.trace.fold(done.op.value());
+    return done;
+}
+
+Duration DiskSchedule::end_start() {
+    Start const start = std::move(*start_);
+    start_.reset();
+    for (const HeldOperation& operation : start.pending) {
+        release(operation);
+    }
+    return start.waited;
+}
+
+}  // namespace brokersim

@@ -1,0 +1,288 @@
+// Switches stacks, and turns the signals of a task into mishaps.
+#include "sim/kernel/fiber.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <csignal>
+#include <cstdio>
+#include <cstdlib>
+#include <cxxabi.h>
+#include <exception>
+#include <memory_resource>
+#include <mutex>
+#include <new>
+#include <stacktrace>
+#include <sys/mman.h>
+#include <system_error>
+#include <unistd.h>
+#include <utility>
+#include <vector>
+
+namespace brokersim {
+namespace {
+
+constexpr std::size_t stack_bytes = 8U << 20U;  // as for a thread; only used pages cost memory
+constexpr std::size_t fence_bytes = 64U << 10U;
+constexpr std::size_t frames_max = 40;
+constexpr long tick_ns = 250'000'000;  // of processor time
+constexpr int ticks_max = 8;           // in one step
+constexpr std::array signals = {SIGABRT, SIGSEGV, SIGBUS, SIGFPE, SIGILL, SIGVTALRM};
+
+struct ThreadState {
+    Fiber* running = nullptr;
+    volatile std::sig_atomic_t ticks = 0;  // since that fiber began to run
+    std::vector<void*> free_stacks;
+    std::vector<char> signal_stack;
+    // A signal handler must not allocate, so the backtrace has memory of its own.
+    std::array<std::byte, 64 * frames_max> memory{};
+    std::optional<std::pmr::monotonic_buffer_resource> resource;
+    std::optional<std::pmr::stacktrace> backtrace;
+
+    ThreadState() = default;
+    ThreadState(const ThreadState&) = delete;
+    ThreadState& operator=(const ThreadState&) = delete;
+    ~ThreadState() {
+        for (void* const stack : free_stacks) {
+            munmap(stack, stack_bytes);
+        }
+    }
+
+    void keep_backtrace() {
+        backtrace.reset();
+        resource.emplace(memory.data(), memory.size());
+        backtrace.emplace(std::pmr::stacktrace::current(0, frames_max, &*resource));
+    }
+};
+thread_local ThreadState state;
+
+// Handlers belong to the process, so the guards of all threads share them.
+std::mutex handlers_mutex;
+int guards = 0;
+std::array<struct sigaction, signals.size()> former_handlers;
+std::terminate_handler former_terminate = nullptr;
+
+void on_signal(int signal, siginfo_t* /*info*/, void* /*context*/) {
+    Fiber* const fiber = state.running;
+    if (signal == SIGVTALRM) {
+        state.ticks = state.ticks + 1;
+        if (fiber != nullptr && state.ticks > ticks_max) {
+            fiber->fail("endless_loop", "has computed for two seconds in one step");
+        }
+    } else if (fiber == nullptr) {
+        auto const place =
+            static_cast<std::size_t>(std::ranges::find(signals, signal) - signals.begin());
+        sigaction(signal, &former_handlers[place], nullptr);
+        raise(signal);
+    } else if (signal == SIGABRT) {
+        fiber->fail("abort", "aborts");
+    } else if (signal == SIGSEGV || signal == SIGBUS) {
+        fiber->fail("segfault", "has a segmentation fault");
+    } else {
+        fiber->fail("illegal_instruction", "divides by zero, or runs an illegal instruction");
+    }
+}
+
+/// Whether the frame belongs to the kernel or to the way from a failure to its handler.
+bool is_runtime(std::string_view function) {
+    constexpr std::array prefixes = {"brokersim::", "__",    "std::",       "raise",
+                                     "gsignal",     "abort", "pthread_kill"};
+    return std::ranges::any_of(prefixes,
+                               [&](const char* one) { return function.starts_with(one); });
+}
+
+/// Fills in the frames from the first one of foreign code to the last.
+void add_backtrace(Mishap& mishap) {
+    std::vector<std::pair<std::string, std::string>> frames;  // function, place
+    for (const std::stacktrace_entry& frame : *state.backtrace) {
+        std::string const file = frame.source_file();
+        frames.emplace_back(
+            frame.description(),
+            file.empty() ? "" : fmt::format(" at {}:{}", file, frame.source_line()));
+    }
+    auto const is_foreign = [](const auto& frame) {
+        std::string_view const name = frame.first;
+        bool const is_library =
+            frame.second.contains("/include/c++/") || name.starts_with("void std::");
+        return !name.empty() && !is_runtime(name) && !is_library &&
+               !frame.second.contains("sim/kernel/");
+    };
+    auto const first = std::ranges::find_if(frames, is_foreign);
+    while (first != frames.end() && !is_foreign(frames.back())) {
+        frames.pop_back();
+    }
+    for (auto frame = first; frame != frames.end(); ++frame) {
+        mishap.backtrace +=
+            fmt::format("{}{}\n", frame->first.empty() ? "?" : frame->first, frame->second);
+    }
+    // An endless loop is interrupted at any of its functions.
+    if (first != frames.end() && mishap.kind != "endless_loop") {
+        std::string name = first->first;
+        constexpr std::string_view anonymous = "(anonymous namespace)::";
+        for (std::size_t at = 0; (at = name.find(anonymous)) != std::string::npos;) {
+            name.erase(at, anonymous.size());
+        }
+        name.resize(std::min(name.size(), name.find_first_of("(<[ ")));
+        mishap.function = name.substr(name.rfind(':') + 1);
+    }
+}
+
+void* new_stack() {
+    if (!state.free_stacks.empty()) {
+        void* const stack = state.free_stacks.back();
+        state.free_stacks.pop_back();
+        return stack;
+    }
+    void* const stack = mmap(nullptr, stack_bytes, PROT_READ | PROT_WRITE,
+                             MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE | MAP_STACK, -1, 0);
+    if (stack == MAP_FAILED || mprotect(stack, fence_bytes, PROT_NONE) != 0) {
+        throw std::bad_alloc{};
+    }
+    return stack;
+}
+
+std::string exception_text() {
+    std::unique_ptr<char, decltype(&std::free)> const type{
+        abi::__cxa_demangle(abi::__cxa_current_exception_type()->name(), nullptr, nullptr, nullptr),
+        &std::free};
+    std::string const text = fmt::format("throws {}", type ? type.get() : "an exception");
+    try {
+        throw;
+    } catch (const std::exception& error) {
+        return text + ": " + error.what();
+    } catch (...) {
+        return text;
+    }
+}
+
+/// No frame of a fiber catches exceptions. So the runtime comes here before it unwinds the stack,
+/// and the backtrace shows the throw.
+[[noreturn]] void on_terminate() {
+    if (Fiber* const fiber = state.running; fiber != nullptr && std::current_exception()) {
+        fiber->fail("exception", exception_text());
+    }
+    former_terminate();
+    std::abort();
+}
+
+}  // namespace
+
+MishapGuard::MishapGuard() {
+    if (state.signal_stack.empty()) {  // a task may have used up its own stack
+        state.signal_stack.resize(256U << 10U);
+        stack_t const stack{.ss_sp = state.signal_stack.data(),
+                            .ss_size = state.signal_stack.size()};
+        sigaltstack(&stack, nullptr);
+        state.keep_backtrace();  // the first one loads the unwinder
+    }
+    sigevent event{};
+    event.sigev_notify = SIGEV_THREAD_ID;
+    event.sigev_signo = SIGVTALRM;
+    event._sigev_un._tid = gettid();
+    if (timer_create(CLOCK_THREAD_CPUTIME_ID, &event, &timer_) != 0) {
+        throw std::system_error{errno, std::generic_category(), "cannot create a timer"};
+    }
+    if (std::scoped_lock const lock{handlers_mutex}; guards++ == 0) {
+        former_terminate = std::set_terminate(&on_terminate);
+        struct sigaction handler{};
+        handler.sa_sigaction = &on_signal;
+        handler.sa_flags = SA_SIGINFO | SA_ONSTACK | SA_RESTART;
+        for (std::size_t i = 0; i < signals.size(); ++i) {
+            sigaction(signals[i], &handler, &former_handlers[i]);
+        }
+    }
+    itimerspec const period{{0, tick_ns}, {0, tick_ns}};
+    timer_settime(timer_, 0, &period, nullptr);
+}
+
+MishapGuard::~MishapGuard() {
+    timer_delete(timer_);
+    if (std::scoped_lock const lock{handlers_mutex}; --guards == 0) {
+        std::set_terminate(former_terminate);
+        for (std::size_t i = 0; i < signals.size(); ++i) {
+            sigaction(signals[i], &former_handlers[i], nullptr);
+        }
+    }
+}
+
+Fiber::Fiber() : stack_{new_stack()} {}
+
+Fiber::~Fiber() {
+    state.free_stacks.push_back(stack_);
+}
+
+void Fiber::run(std::function<void()> task) {
+    task_ = std::move(task);
+    if (!std::exchange(is_ready_, true)) {
+        getcontext(&own_);
+        own_.uc_stack = {.ss_sp = stack_, .ss_size = stack_bytes};
+        makecontext(&own_, &main, 0);
+        exceptions_ = {};
+    }
+    resume();
+}
+
+void Fiber::resume() {
+    auto const swap_exceptions = [this] {
+        std::swap_ranges(exceptions_.begin(), exceptions_.end(),
+                         reinterpret_cast<void**>(abi::__cxa_get_globals()));
+    };
+    waits_ = false;
+    state.ticks = 0;
+    swap_exceptions();
+    state.running = this;
+    swapcontext(&caller_, &own_);
+    state.running = nullptr;
+    swap_exceptions();
+}
+
+void Fiber::main() {
+    Fiber& fiber = *state.running;
+    while (true) {
+        std::exchange(fiber.task_, {})();
+        fiber.leave();
+    }
+}
+
+void Fiber::leave() {
+    swapcontext(&own_, &caller_);
+}
+
+void Fiber::wait() {
+    waits_ = true;
+    leave();
+}
+
+void Fiber::fail(const char* kind, std::string_view text) {
+    state.running = nullptr;
+    state.keep_backtrace();
+    failed_as_ = kind;
+    failure_[text.copy(failure_.data(), failure_.size() - 1)] = '\0';
+    is_ready_ = false;
+    setcontext(&caller_);
+    std::abort();
+}
+
+std::optional<Mishap> Fiber::take_mishap() {
+    if (failed_as_ == nullptr) {
+        return std::nullopt;
+    }
+    Mishap mishap{.kind = std::exchange(failed_as_, nullptr), .text = failure_.data()};
+    add_backtrace(mishap);
+    return mishap;
+}
+
+}  // namespace brokersim
+
+// The C library would print the assertion, once for every seed, and keep it from the finding.
+extern "C" void __assert_fail(const char* condition, const char* file, unsigned line,
+                              const char* function) noexcept {
+    std::array<char, 512> text{};
+    std::snprintf(text.data(), text.size(), "fails the assertion `%s` at %s:%u", condition, file,
+                  line);
+    if (brokersim::Fiber* const fiber = brokersim::state.running) {
+        fiber->fail("abort", text.data());
+    }
+    std::fprintf(stderr, "%s %s\n", function, text.data());
+    std::abort();
+}

@@ -1,0 +1,75 @@
+// Fiber: a stack of its own for foreign code, on which that code can wait, and can fail.
+//
+// A blocking call suspends the fiber, so that the event loop goes on. An abort, a bad memory
+// access, an exception or an endless loop ends the task instead of the program.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <ctime>
+#include <functional>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <ucontext.h>
+
+namespace brokersim {
+
+/// How a task has failed.
+struct Mishap {
+    std::string kind;       // "abort", "segfault", "exception", "endless_loop"
+    std::string function;   // the innermost one of the task that has a name; may be empty
+    std::string text;       // follows the name of the node: "throws std::out_of_range: .."
+    std::string backtrace;  // one line for each frame
+};
+
+/// While one exists, signals and an endless loop of this thread end the task of the running fiber.
+/// Outside a fiber, signals have the effect that they had before.
+class MishapGuard {
+public:
+    MishapGuard();
+    MishapGuard(const MishapGuard&) = delete;
+    MishapGuard& operator=(const MishapGuard&) = delete;
+    ~MishapGuard();
+
+private:
+    timer_t timer_{};
+};
+
+class Fiber {
+public:
+    Fiber();
+    Fiber(const Fiber&) = delete;
+    Fiber& operator=(const Fiber&) = delete;
+    ~Fiber();
+
+    /// Returns when the task has ended, has failed or waits. Requires !waits().
+    void run(std::function<void()> task);
+    /// Continues after wait(), and returns as run() does.
+    void resume();
+    [[nodiscard]] bool waits() const { return waits_; }
+    /// The failure of the last task, whose stack was not unwound.
+    [[nodiscard]] std::optional<Mishap> take_mishap();
+
+    // For the task.
+    void wait();
+    /// Ends the task without unwinding its stack. Allocates nothing.
+    [[noreturn]] void fail(const char* kind, std::string_view text);
+
+private:
+    static void main();
+    void leave();
+
+    void* stack_;
+    ucontext_t own_{};
+    ucontext_t caller_{};
+    std::function<void()> task_;
+    bool is_ready_ = false;  // own_ continues in main() or wait()
+    bool waits_ = false;
+    /// The C++ runtime's list of caught exceptions, which belongs to a stack.
+    std::array<void*, 2> exceptions_{};
+    const char* failed_as_ = nullptr;
+    std::array<char, 512> failure_{};
+};
+
+}  // namespace brokersim

@@ -1,0 +1,337 @@
+// Checks each fact, then takes it into the model and into the story of the run.
+#include "sim/kernel/reported_logs.h"
+
+#include "broker_core/base/hash.h"
+#include "sim/engine/content_hash.h"
+#include "sim/engine/observer.h"
+#include "sim/rules/report.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <numeric>
+#include <ranges>
+
+namespace brokersim {
+namespace {
+
+using reports::Change;
+using reports::Step;
+
+Culprit entry_of(std::uint32_t node, std::uint64_t index) {
+    return {node, broker::PartitionId{}, broker::LogIndex{index}};
+}
+
+ReportedLog empty_log(std::size_t nodes) {
+    ReportedLog log;
+    log.members.voters.resize(nodes);
+    std::ranges::iota(log.members.voters, 1U);
+    return log;
+}
+
+}  // namespace
+
+ReportedLogs::ReportedLogs(std::uint32_t nodes, const Values& values, Violations& violations,
+                           Trace& trace, Announce announce)
+    : values_{values},
+      violations_{violations},
+      trace_{trace},
+      announce_{std::move(announce)},
+      logs_(nodes, empty_log(nodes)),
+      before_crash_(nodes) {}
+
+void ReportedLogs::note(std::uint32_t node, std::string_view fact, std::uint64_t number) {
+    trace_.fold(broker::hash_text(fact) ^ number);
+    trace_.line(
+        [&] { return fmt::format("n{}/{} {} {}", node, log(node).incarnation, fact, number); });
+}
+
+void ReportedLogs::moment(std::uint32_t node, Change change) const {
+    if (RunObserver* const observer = trace_.observer()) {
+        const ReportedLog& own = log(node);
+        observer->on_moment({.change = change,
+                             .node = node,
+                             .incarnation = own.incarnation,
+                             .term = own.term,
+                             .committed = own.committed,
+                             .synced = own.stored,
+                             .appended = own.last()});
+    }
+}
+
+void ReportedLogs::rungs(std::uint32_t node, const ReportedLog& of, Step step, std::uint64_t after,
+                         std::uint64_t last) const {
+    RunObserver* const observer = trace_.observer();
+    if (observer == nullptr || !log(node).is_recovered) {
+        return;
+    }
+    for (std::uint64_t index = std::max(after, of.start) + 1; index <= last; ++index) {
+        if (const ReportedLog::Entry& entry = of.at(index); entry.message) {
+            observer->on_rung(*entry.message, {.step = step,
+                                               .node = node,
+                                               .incarnation = of.incarnation,
+                                               .index = index,
+                                               .term = entry.term});
+        }
+    }
+}
+
+void ReportedLogs::on_start(std::uint32_t node, std::uint32_t incarnation) {
+    ReportedLog& own = logs_[node - 1];
+    if (own.is_recovered) {
+        before_crash_[node - 1] = std::move(own);
+    }
+    own = empty_log(logs_.size());
+    own.incarnation = incarnation;
+    moment(node, Change::started);
+    moment(node, Change::opened);
+}
+
+void ReportedLogs::on_recovered(std::uint32_t node) {
+    ReportedLog& own = logs_[node - 1];
+    const ReportedLog& before = before_crash_[node - 1];
+    own.is_recovered = true;
+    std::uint64_t kept = before.start;
+    while (kept < before.last() && own.covers(kept + 1, before.at(kept + 1).term)) {
+        ++kept;
+    }
+    rungs(node, before, Step::lost, kept, before.last());
+    std::uint64_t const missing = std::min(kept, own.last()) + 1;
+    require(violations_, "R24.lost", before.stored < missing, entry_of(node, missing),
+            "had stored its log up to entry {}, and recovered it without entry {}", before.stored,
+            missing);
+    moment(node, Change::serving);
+}
+
+void ReportedLogs::on_down(std::uint32_t node, Change how) {
+    logs_[node - 1].leads = false;
+    moment(node, how);
+}
+
+void ReportedLogs::leads(std::uint32_t node, std::uint64_t term) {
+    ReportedLog& own = logs_[node - 1];
+    if (own.leads && own.term == term) {
+        return;
+    }
+    follows(node, term);
+    note(node, "leads in term", term);
+    own.leads = true;
+    std::uint32_t const first = leaders_.emplace(term, node).first->second;
+    require(violations_, "R1", first == node, node, "leads in term {}, as n{} did", term, first);
+    for (const auto& [index, commit] : std::views::reverse(committed_)) {
+        if (commit.in_term <= term) {
+            require(violations_, "R4", own.covers(index, commit.term), entry_of(node, index),
+                    "leads in term {} without entry {} of term {}, which was committed in term {}",
+                    term, index, commit.term, commit.in_term);
+            break;
+        }
+    }
+    if (last_leader_ != node) {
+        former_leader_ = std::exchange(last_leader_, node);
+    }
+    moment(node, Change::became_leader);
+    announce_("leader_elected", node);
+}
+
+void ReportedLogs::follows(std::uint32_t node, std::uint64_t term) {
+    ReportedLog& own = logs_[node - 1];
+    require(violations_, "R9.term", term >= own.term, node, "goes back from term {} to term {}",
+            own.term, term);
+    if (std::exchange(own.leads, false)) {
+        note(node, "steps down in term", own.term);
+        moment(node, Change::stepped_down);
+        announce_("leader_stepped_down", node);
+    }
+    own.term = term;
+}
+
+void ReportedLogs::check_identity(std::uint32_t node, std::uint64_t index, std::uint64_t term,
+                                  std::string_view data) {
+    Identity const found{content_hash(broker::as_bytes(data)), log(node).term_at(index - 1)};
+    trace_.fold(found.content ^ term);
+    Identity& known = identities_.try_emplace({index, term}, found).first->second;
+    bool const is_same =
+        known.content == found.content && known.previous_term == found.previous_term;
+    // A node may write another entry in place of one that it alone had, and lost in a crash.
+    std::uint32_t const others = known.held_by & ~(1U << node);
+    require(violations_, "R3", is_same || others == 0, entry_of(node, index),
+            "has an entry {} of term {} that differs from that of n{} in {}", index, term,
+            std::countr_zero(others),
+            known.content == found.content ? "the term before it" : "its content");
+    if (!is_same && others == 0) {
+        known = found;
+    }
+    known.held_by |= 1U << node;
+}
+
+void ReportedLogs::appended(std::uint32_t node, std::uint64_t index, std::uint64_t term,
+                            std::string_view data) {
+    ReportedLog& own = logs_[node - 1];
+    trace_.line([&] {
+        return fmt::format("n{}/{} appends entry {} of term {}", node, own.incarnation, index,
+                           term);
+    });
+    if (!require(violations_, "R14.gap", index == own.last() + 1, node,
+                 "appends entry {} to a log that ends with entry {}", index, own.last())) {
+        return;
+    }
+    require(violations_, "R14.term", term >= own.term_at(index - 1), entry_of(node, index),
+            "appends entry {} of term {} after one of term {}", index, term,
+            own.term_at(index - 1));
+    check_identity(node, index, term, data);
+    own.entries.push_back({term, values_.find(data)});
+    rungs(node, own, Step::appended, index - 1, index);
+}
+
+void ReportedLogs::truncated(std::uint32_t node, std::uint64_t index) {
+    ReportedLog& own = logs_[node - 1];
+    if (index > own.last()) {
+        return;
+    }
+    note(node, "truncates its log from entry", index);
+    // A deposed leader may still replace an entry that a later one has committed on other nodes.
+    auto const commit = committed_.find(index);
+    bool const is_owed = commit != committed_.end() && index <= own.stored &&
+                         own.covers(index, commit->second.term) &&
+                         commit->second.in_term <= own.term;
+    require(violations_, "R13", index > own.committed && !is_owed, entry_of(node, index),
+            "truncates entry {}, which is committed", index);
+    std::uint64_t const kept = std::max(index, own.start + 1) - 1;
+    rungs(node, own, Step::truncated, kept, own.last());
+    own.entries.resize(kept - own.start);
+    own.stored = std::min(own.stored, kept);
+    own.committed = std::min(own.committed, kept);
+    own.applied = std::min(own.applied, kept);
+    announce_("log_truncated", node);
+}
+
+void ReportedLogs::snapshot(std::uint32_t node, std::uint64_t index, std::uint64_t term) {
+    ReportedLog& own = logs_[node - 1];
+    if (index <= own.start) {
+        return;
+    }
+    note(node, "has a snapshot up to entry", index);
+    if (auto const commit = committed_.find(index); commit != committed_.end()) {
+        require(violations_, "R22", commit->second.term == term, entry_of(node, index),
+                "has a snapshot at entry {} of term {}; the committed one is of term {}", index,
+                term, commit->second.term);
+    }
+    if (own.covers(index, term)) {
+        committed(node, std::max(own.committed, index));
+        own.entries.erase(own.entries.begin(),
+                          own.entries.begin() + static_cast<std::ptrdiff_t>(index - own.start));
+        announce_("log_compacted", node);
+    } else {
+        require(violations_, "R23", !own.leads, node, "installs a snapshot while it leads");
+        own.entries.clear();
+        own.stored = 0;
+        own.committed = index;
+        own.applied = std::min(own.applied, index);
+        if (own.is_recovered) {
+            announce_("snapshot_installed", node);
+        }
+    }
+    own.start = index;
+    own.start_term = term;
+}
+
+void ReportedLogs::stored(std::uint32_t node, std::uint64_t index) {
+    ReportedLog& own = logs_[node - 1];
+    reports_stores_ = true;
+    if (!require(violations_, "R15.stored", index <= own.last(), node,
+                 "has stored entry {} of a log that ends with entry {}", index, own.last()) ||
+        index <= own.stored) {
+        return;
+    }
+    note(node, "has stored up to entry", index);
+    for (std::uint64_t next = std::max(own.stored + 1, own.start); next <= index; ++next) {
+        if (auto const known = identities_.find({next, own.term_at(next)});
+            known != identities_.end()) {
+            known->second.stored_by |= 1U << node;
+        }
+    }
+    rungs(node, own, Step::written, own.stored, index);
+    rungs(node, own, Step::synced, own.stored, index);
+    own.stored = index;
+}
+
+void ReportedLogs::check_quorum(std::uint32_t node, std::uint64_t index) {
+    const ReportedLog& own = log(node);
+    std::uint32_t const stored_by = identities_.at({index, own.at(index).term}).stored_by;
+    std::size_t const voters = own.members.voters.size();
+    auto const copies = static_cast<std::size_t>(std::ranges::count_if(
+        own.members.voters, [=](sys::NodeId voter) { return (stored_by >> voter & 1U) != 0; }));
+    require(violations_, "R7.quorum", 2 * copies > voters, entry_of(node, index),
+            "commits entry {} in term {}, which {} of {} voters have stored", index, own.term,
+            copies, voters);
+}
+
+void ReportedLogs::committed(std::uint32_t node, std::uint64_t index) {
+    ReportedLog& own = logs_[node - 1];
+    committers_ |= 1U << node;
+    require(violations_, "R9.commit", index >= own.committed, node,
+            "goes back from commit index {} to {}", own.committed, index);
+    if (!require(violations_, "R15.commit", index <= own.last(), node,
+                 "commits entry {} of a log that ends with entry {}", index, own.last()) ||
+        index <= own.committed) {
+        return;
+    }
+    note(node, "commits up to entry", index);
+    if (own.leads && reports_stores_ && index > committed()) {
+        check_quorum(node, index);
+    }
+    for (std::uint64_t next = own.committed + 1; next <= index; ++next) {
+        std::uint64_t const term = own.at(next).term;
+        const Commit& commit =
+            committed_.try_emplace(next, term, std::max(own.term, term)).first->second;
+        require(violations_, "R6", commit.term == term, entry_of(node, next),
+                "commits entry {} of term {}; the committed one is of term {}", next, term,
+                commit.term);
+    }
+    rungs(node, own, Step::committed, own.committed, index);
+    own.committed = index;
+    moment(node, Change::committed);
+    announce_("raft_committed", node);
+}
+
+void ReportedLogs::applied(std::uint32_t node, std::uint64_t index) {
+    ReportedLog& own = logs_[node - 1];
+    trace_.fold(index);
+    require(violations_, "R5.order", index > own.applied, entry_of(node, index),
+            "applies entry {} after entry {}", index, own.applied);
+    require(violations_, "R5.uncommitted", index <= own.committed, entry_of(node, index),
+            "applies entry {}, and has committed up to entry {}", index, own.committed);
+    own.applied = index;
+}
+
+void ReportedLogs::members(std::uint32_t node, sys::Members members) {
+    ReportedLog& own = logs_[node - 1];
+    std::ranges::sort(members.voters);
+    std::ranges::sort(members.learners);
+    if (members.voters != own.members.voters || members.learners != own.members.learners) {
+        trace_.line([&] {
+            return fmt::format("n{}/{} has the voters [{}] and the learners [{}]", node,
+                               own.incarnation, fmt::join(members.voters, " "),
+                               fmt::join(members.learners, " "));
+        });
+        own.members = std::move(members);
+    }
+}
+
+std::optional<std::uint32_t> ReportedLogs::leader() const {
+    std::optional<std::uint32_t> found;
+    for (std::uint32_t node = 1; node <= logs_.size(); ++node) {
+        if (log(node).leads && (!found || log(node).term > log(*found).term)) {
+            found = node;
+        }
+    }
+    return found;
+}
+
+const sys::Members& ReportedLogs::members() const {
+    std::optional<std::uint32_t> const leading = leader();
+    return leading ? log(*leading).members
+                   : std::ranges::max_element(logs_, {}, &ReportedLog::committed)->members;
+}
+
+}  // namespace brokersim

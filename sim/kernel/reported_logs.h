@@ -1,0 +1,133 @@
+// ReportedLogs: the logs of all nodes as they report them, and the general rules of a replicated
+// log.
+//
+// It believes each fact about the node that reports it, and checks it against the other nodes, and
+// against what this node reported before a crash. Nodes count from 1.
+#pragma once
+
+#include "reports/diagnosis/timeline.h"
+#include "sim/engine/trace.h"
+#include "sim/kernel/values.h"
+#include "sim/rules/violation.h"
+#include "systems/system.h"
+
+#include <cstdint>
+#include <deque>
+#include <functional>
+#include <map>
+#include <optional>
+#include <string_view>
+#include <vector>
+
+namespace brokersim {
+
+/// The log of one process.
+struct ReportedLog {
+    struct Entry {
+        std::uint64_t term = 0;
+        std::optional<reports::TracedMessage> message;
+    };
+
+    std::uint32_t incarnation = 0;
+    bool is_recovered = false;
+    std::uint64_t start = 0;  // the last index of its snapshot
+    std::uint64_t start_term = 0;
+    std::deque<Entry> entries;  // those after `start`
+    std::uint64_t stored = 0;
+    std::uint64_t committed = 0;
+    std::uint64_t applied = 0;
+    std::uint64_t term = 0;
+    bool leads = false;
+    sys::Members members;
+
+    [[nodiscard]] std::uint64_t last() const { return start + entries.size(); }
+    /// Requires start < index <= last().
+    [[nodiscard]] const Entry& at(std::uint64_t index) const { return entries[index - start - 1]; }
+    /// Requires start <= index <= last().
+    [[nodiscard]] std::uint64_t term_at(std::uint64_t index) const {
+        return index == start ? start_term : at(index).term;
+    }
+    /// Whether the log or its snapshot has this entry.
+    [[nodiscard]] bool covers(std::uint64_t index, std::uint64_t of_term) const {
+        return index < start || (index <= last() && term_at(index) == of_term);
+    }
+};
+
+class ReportedLogs {
+public:
+    /// Receives the events for which faults may wait, such as "leader_elected".
+    using Announce = std::function<void(std::string_view event, std::uint32_t node)>;
+    ReportedLogs(std::uint32_t nodes, const Values& values, Violations& violations, Trace& trace,
+                 Announce announce);
+
+    void on_start(std::uint32_t node, std::uint32_t incarnation);
+    /// The start has returned, so the node has reported all that it recovered.
+    void on_recovered(std::uint32_t node);
+    void on_down(std::uint32_t node, reports::Change how);
+
+    // As in sys::Facts.
+    void leads(std::uint32_t node, std::uint64_t term);
+    void follows(std::uint32_t node, std::uint64_t term);
+    void appended(std::uint32_t node, std::uint64_t index, std::uint64_t term,
+                  std::string_view data);
+    void truncated(std::uint32_t node, std::uint64_t index);
+    void snapshot(std::uint32_t node, std::uint64_t index, std::uint64_t term);
+    void stored(std::uint32_t node, std::uint64_t index);
+    void committed(std::uint32_t node, std::uint64_t index);
+    void applied(std::uint32_t node, std::uint64_t index);
+    void members(std::uint32_t node, sys::Members members);
+
+    /// That of its last process, if the node is down.
+    [[nodiscard]] const ReportedLog& log(std::uint32_t node) const { return logs_[node - 1]; }
+    /// The node that leads with the highest term.
+    [[nodiscard]] std::optional<std::uint32_t> leader() const;
+    [[nodiscard]] std::optional<std::uint32_t> former_leader() const { return former_leader_; }
+    /// Those of the leader, or else of the node that has committed most.
+    [[nodiscard]] const sys::Members& members() const;
+    [[nodiscard]] std::uint64_t committed() const {
+        return committed_.empty() ? 0 : committed_.rbegin()->first;
+    }
+    /// Whether any process of the node has reported a commit.
+    [[nodiscard]] bool reports_commits(std::uint32_t node) const {
+        return (committers_ >> node & 1U) != 0;
+    }
+
+private:
+    /// The one entry that an index and a term name. Nodes are bits.
+    struct Identity {
+        std::uint64_t content = 0;
+        std::uint64_t previous_term = 0;
+        std::uint32_t held_by = 0;
+        std::uint32_t stored_by = 0;
+    };
+    struct Commit {
+        std::uint64_t term = 0;     // of the entry
+        std::uint64_t in_term = 0;  // of the node that reported it first
+    };
+
+    void check_identity(std::uint32_t node, std::uint64_t index, std::uint64_t term,
+                        std::string_view data);
+    void check_quorum(std::uint32_t node, std::uint64_t index);
+    void note(std::uint32_t node, std::string_view fact, std::uint64_t number);
+    void moment(std::uint32_t node, reports::Change change) const;
+    /// Tells the observer that the messages in the entries after `after`, up to `last`, have passed
+    /// a station.
+    void rungs(std::uint32_t node, const ReportedLog& log, reports::Step step, std::uint64_t after,
+               std::uint64_t last) const;
+
+    const Values& values_;
+    Violations& violations_;
+    Trace& trace_;
+    Announce announce_;
+    std::vector<ReportedLog> logs_;
+    std::vector<ReportedLog> before_crash_;  // of the last process of each node that recovered
+    std::map<std::pair<std::uint64_t, std::uint64_t>, Identity> identities_;  // by index and term
+    std::map<std::uint64_t, Commit> committed_;                               // by index
+    std::map<std::uint64_t, std::uint32_t> leaders_;                          // by term
+    std::optional<std::uint32_t> last_leader_;
+    std::optional<std::uint32_t> former_leader_;
+    std::uint32_t committers_ = 0;
+    bool reports_stores_ = false;
+};
+
+}  // namespace brokersim

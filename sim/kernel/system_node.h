@@ -1,0 +1,111 @@
+// SystemNode: one machine as a process of a system sees it.
+//
+// The calls of the process come here, on its fiber. They change nothing outside the node but the
+// model of its log: SystemNodes passes its messages on when the step ends or blocks.
+#pragma once
+
+#include "sim/kernel/fiber.h"
+#include "sim/kernel/machine.h"
+#include "sim/kernel/node_disk.h"
+#include "sim/kernel/node_facts.h"
+#include "sim/kernel/reported_logs.h"
+#include "sim/kernel/run_context.h"
+#include "systems/system.h"
+
+#include <any>
+#include <deque>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace brokersim {
+
+/// What the nodes of a run share.
+struct SystemContext : RunContext {
+    const sys::Description& system;
+    ReportedLogs& model;
+    Violations& violations;
+    ReportedLogs::Announce announce;
+    mutable std::any shared = {};  // sys::Machine::shared()
+};
+
+/// A datagram, or the answer to a client.
+struct Outgoing {
+    std::uint64_t disk_ops = 0;  // that the machine had submitted before
+    std::uint32_t to = 0;        // a host
+    Bytes datagram;
+    std::function<void()> answer = {};  // sends it; empty for a datagram
+};
+
+class SystemNode final : public sys::Machine {
+public:
+    SystemNode(const HostSpec& spec, const SystemContext& run, FaultEngine& faults,
+               DiskWatcher& watcher);
+
+    /// The state of one process, which a crash ends.
+    struct Life {
+        std::unique_ptr<sys::Process> process;
+        bool is_alive = false;  // false: its calls have no effect
+        bool is_serving = false;
+        bool owes_stop = false;  // it was blocked when it was asked to stop
+        bool met_disk_error = false;
+        std::uint32_t open_requests = 0;
+        std::optional<std::string> exit;  // why it has ended itself
+        std::map<std::pair<Time, sys::TimerId>, std::function<void()>> timers;
+        std::map<std::uint64_t, sys::Disk::Done> callbacks;  // by operation
+        std::optional<OpId> awaited;                         // by a blocking call
+        std::optional<broker::DiskDone> result;              // of that operation
+    };
+
+    /// The machine under the process.
+    struct Host final : brokersim::Machine {
+        Host(const HostSpec& spec, const Life& of) : Machine{spec}, life{of} {}
+        [[nodiscard]] Time next_deadline() const override {
+            return life.timers.empty() ? Time::never() : life.timers.begin()->first.first;
+        }
+        const Life& life;
+    };
+
+    Life life;
+    Host host;
+    Fiber fiber;
+    std::vector<Outgoing> outgoing;
+    std::deque<Work> waiting;  // events that came while the process was blocked
+    std::uint64_t calls = 0;   // since the fiber last began to run
+
+    /// Counts a call of the process, and returns whether it may have an effect.
+    bool takes_call();
+    /// Reports a call that the interface forbids, unless `is_allowed`. Returns that.
+    bool allows(bool is_allowed, std::string_view call, std::string_view argument);
+    void add_answer(std::function<void()> send);
+
+    // sys::Machine
+    [[nodiscard]] sys::NodeId id() const override { return host.number; }
+    [[nodiscard]] std::uint32_t nodes() const override { return run_.config.brokers; }
+    std::int64_t setting(std::string_view name) override;
+    sys::Duration now() override;
+    sys::Duration wall_time() override;
+    sys::TimerId after(sys::Duration delay, std::function<void()> task) override;
+    void cancel(sys::TimerId timer) override;
+    std::uint64_t random(std::uint64_t bound) override;
+    void send(sys::NodeId to, std::string_view message) override;
+    sys::Disk& disk() override { return disk_; }
+    void exit(std::string_view why) override;
+    sys::Facts& facts() override { return facts_; }
+    void broken(std::string_view rule, std::string_view text) override;
+    std::any& shared() override { return run_.shared; }
+    void reached(std::string_view probe) override;
+    void log(std::string_view line) override;
+
+private:
+    const SystemContext& run_;
+    broker::Random random_;
+    NodeDisk disk_{*this, run_.trace};
+    NodeFacts facts_{*this, run_.model};
+    sys::TimerId last_timer_ = 0;
+};
+
+}  // namespace brokersim

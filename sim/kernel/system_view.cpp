@@ -1,0 +1,94 @@
+// Derives roles, and work in flight, from the facts that nodes report.
+#include "sim/kernel/system_view.h"
+
+#include <algorithm>
+#include <ranges>
+
+namespace brokersim {
+namespace {
+
+std::vector<std::uint32_t> hosts_of(const std::vector<sys::NodeId>& nodes) {
+    return {std::from_range,
+            std::views::transform(nodes, [](sys::NodeId node) { return node - 1; })};
+}
+
+}  // namespace
+
+SystemView::SystemView(const SystemContext& run, SystemNodes& nodes) : run_{run}, nodes_{nodes} {
+    for (std::uint32_t node = 1; node <= run.config.brokers; ++node) {
+        all_.emplace_back(node);
+    }
+}
+
+std::uint32_t SystemView::in_flight(std::uint32_t host, std::uint32_t kinds) const {
+    if (!is_running(host)) {
+        return 0;
+    }
+    const DiskOperations& operations = machine(host).disk->operations();
+    const ReportedLog& log = run_.model.log(host + 1);
+    std::uint32_t found = 0;
+    auto const add = [&](ArmOn work, bool is_in_flight) {
+        found |= is_in_flight ? bit_of(work) : 0;
+    };
+    for (ArmOn const work : {ArmOn::io_submit, ArmOn::io_done, ArmOn::write}) {
+        add(work, operations.write_in_flight());
+    }
+    add(ArmOn::sync, operations.sync_in_flight());
+    add(ArmOn::queued_request, nodes_[host].life.open_requests > 0);
+    add(ArmOn::recovery, !is_serving(host));
+    add(ArmOn::shutdown, machine(host).running.stopping);
+    add(ArmOn::unsent_ack, log.leads && log.stored > log.committed);
+    add(ArmOn::replication,
+        log.leads && std::ranges::any_of(log.members.voters, [&](sys::NodeId voter) {
+            return voter != host + 1 && run_.model.log(voter).stored < log.last();
+        }));
+    return found & kinds;
+}
+
+std::optional<std::uint32_t> SystemView::leader_of(std::uint32_t /*partition*/) const {
+    return run_.model.leader().transform([](std::uint32_t node) { return node - 1; });
+}
+
+std::vector<std::uint32_t> SystemView::voters_of(std::uint32_t /*partition*/) const {
+    return hosts_of(run_.model.members().voters);
+}
+
+std::vector<std::uint32_t> SystemView::hosts_in_role(TargetKind role,
+                                                     std::uint32_t partition) const {
+    if (role == TargetKind::learner) {
+        return hosts_of(run_.model.members().learners);
+    }
+    if (std::optional<std::uint32_t> const former = run_.model.former_leader();
+        former && role == TargetKind::former_leader) {
+        return {*former - 1};
+    }
+    std::optional<std::uint32_t> const leader = leader_of(partition);
+    std::vector<std::uint32_t> followers = voters_of(partition);
+    std::erase_if(followers,
+                  [&](std::uint32_t host) { return host == leader || !is_serving(host); });
+    if (role != TargetKind::lagging || !leader || followers.empty()) {
+        return {};
+    }
+    return {std::ranges::min(
+        followers, {}, [this](std::uint32_t host) { return run_.model.log(host + 1).last(); })};
+}
+
+std::optional<ReplicaSet> SystemView::newest_members(std::uint32_t /*partition*/) const {
+    ReplicaSet membership;
+    for (sys::NodeId const voter : run_.model.members().voters) {
+        membership.voters.push_back(member(voter - 1));
+    }
+    for (sys::NodeId const learner : run_.model.members().learners) {
+        membership.learners.push_back(member(learner - 1));
+    }
+    return membership;
+}
+
+std::optional<PartitionView> SystemView::partition_view(std::uint32_t partition) const {
+    // The system itself must refuse a request that comes too early, so it always has a watermark.
+    return leader_of(partition).transform([&](std::uint32_t leader) {
+        return PartitionView{leader, *newest_members(partition), {}, broker::Offset{}};
+    });
+}
+
+}  // namespace brokersim

@@ -1,0 +1,67 @@
+// Compares the hash states of two plays, and describes the first event that differs.
+#include "sim/run/determinism.h"
+
+#include "reports/diagnosis/timeline.h"
+#include "sim/engine/observer.h"
+#include "sim/engine/work_text.h"
+#include "sim/run/play.h"
+#include "sim/run/verdict.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+
+namespace brokersim {
+namespace {
+
+class EventText final : public TraceSink, public RunObserver {
+public:
+    explicit EventText(std::uint64_t event) : event_{event} {}
+
+    void on_event(std::uint64_t number, Time time, const Work& work) override {
+        if (number == event_) {
+            text = fmt::format(" at {}: {}", reports::seconds_text(time.nanoseconds()),
+                               work_text(static_cast<std::uint8_t>(work.kind), work.target));
+        }
+    }
+    [[nodiscard]] bool wants(std::uint64_t event) const override { return event == event_; }
+    void line(std::uint64_t /*event*/, Time /*time*/, std::string_view said) override {
+        constexpr std::size_t enough = 300;
+        text += text.size() < enough ? fmt::format("; {}", said) : "";
+    }
+
+    std::string text;
+
+private:
+    std::uint64_t event_;
+};
+
+}  // namespace
+
+void check_determinism(const Scenario& scenario, const RunOptions& options, RunResult& result) {
+    RunOptions again{.checks = options.checks,
+                     .judge = false,
+                     .keep_states = true,
+                     .plan = &result.plan,
+                     .branch = options.branch,
+                     .states_max = options.states_max};
+    RunResult const second = play(scenario, result.seed, again, nullptr);
+    if (second.trace_hash == result.trace_hash) {
+        return;
+    }
+    auto const event = static_cast<std::uint64_t>(
+        std::ranges::mismatch(result.states, second.states).in1 - result.states.begin());
+    EventText third{event};
+    again.sink = &third;
+    play(scenario, result.seed, again, &third);
+    result.verdict = RunVerdict::void_run;
+    add_void(result, VoidReason::broken_accounting,
+             fmt::format("the system is not deterministic: two plays of this seed first differ in "
+                         "event {}{}. Look at that step and the one before it on that node for a "
+                         "global or static variable, which outlives a crash; a real clock, random "
+                         "number, file or thread; memory that was never set; or an order that "
+                         "depends on addresses",
+                         event, third.text));
+}
+
+}  // namespace brokersim

@@ -1,0 +1,61 @@
+// A record follows its size, and precedes the checksum of the journal so far.
+#include "systems/libraft/journal.h"
+
+#include "systems/libraft/wire.h"
+
+namespace libraft {
+namespace {
+
+std::uint64_t next_checksum(std::uint64_t checksum, std::string_view record) {
+    return 31 * checksum + std::hash<std::string_view>{}(record);
+}
+
+}  // namespace
+
+sys::DiskResult<std::vector<std::string>> Journal::recover() {
+    sys::DiskResult<std::string> const read = disk_.size(file_) ? disk_.read(file_) : std::string{};
+    if (!read) {
+        return std::unexpected{read.error()};
+    }
+    std::vector<std::string> records;
+    for (Reader in{*read}; !in.rest.empty(); end_ = read->size() - in.rest.size()) {
+        std::string_view const record = in.text();
+        if (record.empty() || in.rest.size() < 8 ||
+            in.number() != next_checksum(checksum_, record)) {
+            break;
+        }
+        checksum_ = next_checksum(checksum_, record);
+        records.emplace_back(record);
+    }
+    // What the last process could not sync may be readable, and yet never reach the media.
+    std::string const copy = file_ + ".new";
+    return disk_.create(copy)
+        .and_then([&] { return disk_.write(copy, 0, std::string_view{*read}.substr(0, end_)); })
+        .and_then([&] { return disk_.sync(copy); })
+        .and_then([&] { return disk_.rename(copy, file_); })
+        .and_then([&] { return disk_.sync_directory(); })
+        .transform([&] { return std::move(records); });
+}
+
+sys::DiskResult<> Journal::append(std::string_view record, sys::Disk::Done done) {
+    std::uint64_t const checksum = next_checksum(checksum_, record);
+    std::string const bytes = (Writer{} << record << checksum).bytes;
+    auto const advance = [this, checksum, size = bytes.size()] {
+        end_ += size;
+        checksum_ = checksum;
+    };
+    if (!done) {
+        return disk_.write(file_, end_, bytes)
+            .and_then([&] { return disk_.sync(file_); })
+            .transform(advance);
+    }
+    return disk_.write(file_, end_, bytes, [=, this](sys::DiskResult<> written) {
+        if (!written) {
+            return done(written);
+        }
+        std::ignore =
+            disk_.sync(file_, [=](sys::DiskResult<> synced) { done(synced.transform(advance)); });
+    });
+}
+
+}  // namespace libraft
