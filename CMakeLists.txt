@@ -274,6 +274,8 @@ if(PROJECT_IS_TOP_LEVEL)
     add_subdirectory(packaging)
     add_subdirectory(docs/generator)
 endif()
+set_property(GLOBAL PROPERTY BROKERSIM_SHARED_FILES ${PROJECT_SOURCE_DIR})
+include(packaging/add_system.cmake)
 
 if(BROKERSIM_FUZZ AND NOT BROKERSIM_TESTS)
     add_subdirectory(tests/fuzz)

@@ -7,6 +7,9 @@ if(TARGET brokersim-live)
 endif()
 list(TRANSFORM installed REPLACE "(.+)" "$<TARGET_FILE:\\1>" OUTPUT_VARIABLE programs)
 
+get_property(modules GLOBAL PROPERTY BROKERSIM_MODULES)
+list(TRANSFORM modules REPLACE "(.+)" "$<TARGET_FILE:\\1>" OUTPUT_VARIABLE module_files)
+
 # The programs themselves describe their options.
 set(described "")
 function(describe program form file)
@@ -25,15 +28,16 @@ describe(brokersim zsh _brokersim)
 describe(brokersim fish brokersim.fish)
 add_custom_target(brokersim_described ALL DEPENDS ${described})
 add_custom_target(installable)
-add_dependencies(installable ${installed} brokersim_described)
+add_dependencies(installable ${installed} ${modules} brokersim_described)
 
 configure_file(install_steps.cmake.in install_steps.cmake @ONLY)
 set(steps ${CMAKE_CURRENT_BINARY_DIR}/install_steps.cmake)
 install(SCRIPT ${steps} ALL_COMPONENTS)
-set(build_installable "brokersim_build_first(installable \"${programs};${described}\")")
+set(build_installable "brokersim_build_first(installable \"${programs};${module_files};${described}\")")
 install(CODE "${build_installable}")
 
 install(TARGETS ${installed} DESTINATION bin)
+install(TARGETS ${modules} DESTINATION lib/brokersim)
 install(FILES $<TARGET_FILE:brokersim-search>.map DESTINATION share/brokersim)
 set(here ${CMAKE_CURRENT_BINARY_DIR})
 install(FILES ${here}/brokersim.1 ${here}/brokerd.1 DESTINATION share/man/man1)
@@ -41,7 +45,7 @@ install(FILES ${here}/brokersim DESTINATION share/bash-completion/completions)
 install(FILES ${here}/_brokersim DESTINATION share/zsh/vendor-completions)
 install(FILES ${here}/brokersim.fish DESTINATION share/fish/vendor_completions.d)
 install(DIRECTORY ${PROJECT_SOURCE_DIR}/scenarios/library
-    ${PROJECT_SOURCE_DIR}/scenarios/regressions
+    ${PROJECT_SOURCE_DIR}/scenarios/regressions ${PROJECT_SOURCE_DIR}/scenarios/systems
     DESTINATION share/brokersim/scenarios FILES_MATCHING PATTERN "*.json" PATTERN "*.jsonc"
     PATTERN "*.jsonl" PATTERN own EXCLUDE)
 install(FILES ${PROJECT_SOURCE_DIR}/scenarios/scenario.v1.schema.json
@@ -84,13 +88,14 @@ install(TARGETS ${libraries} broker_env brokersim_flags brokersim_reports broker
     brokersim_command
     EXPORT brokersim DESTINATION lib ${development})
 install(EXPORT brokersim DESTINATION ${config} FILE brokersimTargets.cmake ${development})
-foreach(folder broker_core faults files reports scenarios sim)
+foreach(folder broker_core faults files reports scenarios sim systems)
     install(DIRECTORY ${PROJECT_SOURCE_DIR}/${folder} DESTINATION include/brokersim ${development}
         FILES_MATCHING PATTERN "*.h")
 endforeach()
 include(CMakePackageConfigHelpers)
 write_basic_package_version_file(brokersimConfigVersion.cmake COMPATIBILITY SameMinorVersion)
-install(FILES brokersimConfig.cmake ${CMAKE_CURRENT_BINARY_DIR}/brokersimConfigVersion.cmake
+install(FILES add_system.cmake brokersimConfig.cmake own_program.cpp.in
+    ${CMAKE_CURRENT_BINARY_DIR}/brokersimConfigVersion.cmake
     DESTINATION ${config} ${development})
 
 set(CPACK_GENERATOR DEB TGZ)

@@ -8,3 +8,5 @@ include(${CMAKE_CURRENT_LIST_DIR}/brokersimTargets.cmake)
 # The argument for set_shared_files() of files/installation.h.
 get_filename_component(brokersim_SHARED_FILES
     "${CMAKE_CURRENT_LIST_DIR}/../../../share/brokersim" ABSOLUTE)
+set_property(GLOBAL PROPERTY BROKERSIM_SHARED_FILES ${brokersim_SHARED_FILES})
+include(${CMAKE_CURRENT_LIST_DIR}/add_system.cmake)

@@ -7,7 +7,7 @@ function(brokersim_module name library)
     set_target_properties(brokersim-${name} PROPERTIES
         PREFIX "" LIBRARY_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/sim)
     add_dependencies(systems brokersim-${name})
-    install(TARGETS brokersim-${name} DESTINATION lib/brokersim)
+    set_property(GLOBAL APPEND PROPERTY BROKERSIM_MODULES brokersim-${name})
 endfunction()
 
 brokersim_module(sqlite SQLite3::SQLite3 sqlite/sqlite_log.cpp sqlite/vfs.cpp)

@@ -326,8 +326,10 @@ std::string cause_sentence(const Timeline& timeline, const Diagnosis& diagnosis)
         return fmt::format("it was appended as entry {} at event {} and as entry {} at event {}",
                            first.index, first.event, second.index, second.event);
     }
-    if (diagnosis.is_harmless_to_clients &&
-        (first_ack == nullptr || first_ack->event != diagnosis.event)) {
+    if (!timeline.shows_storage && first_ack != nullptr) {
+        text = fmt::format("n{} sent success at event {}", first_ack->node, first_ack->event);
+    } else if (timeline.shows_storage && diagnosis.is_harmless_to_clients &&
+               (first_ack == nullptr || first_ack->event != diagnosis.event)) {
         text = fmt::format("at event {} the message was {}", diagnosis.event,
                            storage_text(timeline, ladder, diagnosis.event));
     } else if (first_ack != nullptr) {

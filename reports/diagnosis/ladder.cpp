@@ -115,6 +115,9 @@ std::string_view name_of(Cause cause) {
 }
 
 Cause cause_of_loss(const Timeline& timeline, const Ladder& ladder, std::uint64_t until) {
+    if (!timeline.shows_storage) {
+        return Cause::none;
+    }
     const Rung* const first_ack = ladder.first_ack();
     std::uint64_t const when = first_ack == nullptr ? until : std::min(first_ack->event, until);
     std::uint32_t const quorum =

@@ -262,6 +262,8 @@ struct Timeline {
     std::vector<GroupClient> group_clients{};
     std::vector<GroupStep> group_steps{};           // ascending by event and op; an excerpt has all
     std::map<std::uint32_t, Acks> producer_acks{};  // by TracedMessage::producer
+    /// False for a system that never says what it has stored. A missing rung then proves nothing.
+    bool shows_storage = true;
 
     [[nodiscard]] std::optional<std::uint32_t> find(std::uint32_t producer,
                                                     std::uint32_t sequence) const;

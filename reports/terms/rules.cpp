@@ -11,7 +11,7 @@ constexpr RuleRow rows[] = {
 #define JUDGE_RULE(id, kind, properties, source, sentence) {id, sentence, #kind, source},
 #define RULE(name, id, kind, properties, source, sentence, ...) {id, sentence, #kind, source},
 #include "reports/terms/rule_table.h"
-    {"CHECK", "An assertion of the broker failed. The finding names its file and function."},
+    {"CHECK", "The system under test failed an assertion or a rule of its own, or crashed."},
     {"I-02", "A process acknowledged batches and never completed an append."},
     {"CRASH", "A worker process died."},
     {"HANG", "A worker process did not end."},

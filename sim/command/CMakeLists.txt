@@ -3,7 +3,7 @@ brokersim_library(brokersim_commands brokersim::commands NOT_IN_RUNS SIM_HEADERS
             enumeration_words.cpp explain_command.cpp inevitable.cpp locate_command.cpp
             replay_command.cpp replay_comparison.cpp replay_unseen.cpp report_command.cpp
             run_command.cpp run_tally.cpp scenario_command.cpp seeds_ahead.cpp shrink_command.cpp
-            system_module.cpp
+            own_system.cpp system_module.cpp
     LINK brokersim::campaign brokersim::locate brokersim::mutants brokersim::enumerate)
 
 # The whole command except the name of the planted bug.
@@ -21,3 +21,13 @@ if(NOT CMAKE_CXX_FLAGS MATCHES "-fsanitize")
     set_source_files_properties(allocation.cpp PROPERTIES COMPILE_OPTIONS "-O2;-g1"
         SKIP_PRECOMPILE_HEADERS ON SKIP_UNITY_BUILD_INCLUSION ON)
 endif()
+
+# The same for brokersim_add_system(). A user's code keeps its own allocator.
+add_library(brokersim_own_main STATIC
+    "$<FILTER:$<TARGET_OBJECTS:brokersim_main>,EXCLUDE,allocation>")
+set_target_properties(brokersim_own_main PROPERTIES
+    LINKER_LANGUAGE CXX EXPORT_NAME brokersim::own_main)
+target_link_libraries(brokersim_own_main
+    PUBLIC brokersim::commands brokersim::gzip brokersim::import)
+add_library(brokersim::own_main ALIAS brokersim_own_main)
+set_property(GLOBAL APPEND PROPERTY BROKERSIM_LIBRARIES brokersim_own_main)

@@ -211,6 +211,12 @@ ExitCode enumerate_command(const EnumerateCommand& command,
     if (!scenario) {
         return ExitCode::scenario;
     }
+    if (scenario->system != nullptr) {
+        say(fmt::format(
+            "brokersim: {} names a system, but enumerate can read only the files of the broker\n",
+            path));
+        return ExitCode::scenario;
+    }
     tell_first_child(path);
     if (std::optional<ExitCode> const handed = hand_over(*scenario, arguments)) {
         return *handed;

@@ -5,6 +5,7 @@
 #include "files/output.h"
 #include "scenarios/src/format/systems.h"
 #include "scenarios/src/syntax/suggest.h"
+#include "sim/command/own_system.h"
 #include "sim/command/system_module.h"
 #include "sim/process/exit_code.h"
 #include "sim/process/temporary_file.h"
@@ -27,6 +28,9 @@ int run_program(const std::function<int()>& work) {
         spill_runs_with(&TemporaryFile::make);
         trust_plants();
         load_systems_with(&load_system_module);
+        if (&prepare_own_program != nullptr) {
+            prepare_own_program();
+        }
         return static_cast<ExitCode>(work());
     }));
 }

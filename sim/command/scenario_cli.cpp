@@ -27,7 +27,7 @@ struct ScenarioWords {
     ListScenarios listed;
     ShowScenario shown;
     std::string name;
-    std::string base = "base-three-brokers";
+    std::string base = own_system().empty() ? "base-three-brokers" : "system-swarm";
     std::string folder = own_folder();
     bool check_only = false;
     DocCommand topics;

@@ -4,10 +4,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <bit>
 #include <csignal>
 #include <cstdio>
 #include <cstdlib>
 #include <cxxabi.h>
+#include <dlfcn.h>
 #include <exception>
 #include <memory_resource>
 #include <mutex>
@@ -83,47 +85,59 @@ void on_signal(int signal, siginfo_t* /*info*/, void* /*context*/) {
     }
 }
 
-/// Whether the frame belongs to the kernel or to the way from a failure to its handler.
-bool is_runtime(std::string_view function) {
-    constexpr std::array prefixes = {"brokersim::", "__",    "std::",       "raise",
-                                     "gsignal",     "abort", "pthread_kill"};
-    return std::ranges::any_of(prefixes,
-                               [&](const char* one) { return function.starts_with(one); });
+struct Frame {
+    std::string text;  // "parse(int) at log.cpp:12", or without symbols "libraft.so.2+0x9e3f"
+    std::string name;  // for signatures
+    bool is_foreign = false;  // neither of the kernel nor of the C and C++ libraries
+};
+
+/// The unqualified name of a function. A lambda has none, so it takes that of its file.
+std::string short_name(std::string function, std::string_view file) {
+    constexpr std::string_view anonymous = "(anonymous namespace)::";
+    for (std::size_t at = 0; (at = function.find(anonymous)) != std::string::npos;) {
+        function.erase(at, anonymous.size());
+    }
+    function.resize(std::min(function.size(), function.find_first_of("(<[ ")));
+    function.erase(0, function.rfind(':') + 1);
+    file.remove_prefix(file.rfind('/') + 1);
+    return function == "operator" || function == "_FUN"
+               ? std::string{file.substr(0, file.find('.'))}
+               : function;
 }
 
-/// Fills in the frames from the first one of foreign code to the last.
+Frame frame_of(const std::stacktrace_entry& entry) {
+    Dl_info object{};
+    if (dladdr(std::bit_cast<void*>(entry.native_handle()), &object) == 0) {
+        return {"?"};
+    }
+    std::string_view library = object.dli_fname;
+    library.remove_prefix(library.rfind('/') + 1);
+    std::string const function = entry.description();
+    std::string const file = entry.source_file();
+    bool const is_runtime = library.starts_with("libc.so") || library.starts_with("libstdc++") ||
+                            library.starts_with("libgcc") || file.contains("/include/c++/") ||
+                            file.contains("sim/kernel/") || function.starts_with("brokersim::") ||
+                            function.starts_with("std::") || function.starts_with("__");
+    if (function.empty()) {
+        std::uintptr_t const offset =
+            entry.native_handle() - std::bit_cast<std::uintptr_t>(object.dli_fbase);
+        return {fmt::format("{}+{:#x}", library, offset),
+                fmt::format("{}_{:x}", library.substr(0, library.find_first_of(".-")), offset),
+                !is_runtime};
+    }
+    return {
+        file.empty() ? function : fmt::format("{} at {}:{}", function, file, entry.source_line()),
+        short_name(function, file), !is_runtime};
+}
+
 void add_backtrace(Mishap& mishap) {
-    std::vector<std::pair<std::string, std::string>> frames;  // function, place
-    for (const std::stacktrace_entry& frame : *state.backtrace) {
-        std::string const file = frame.source_file();
-        frames.emplace_back(
-            frame.description(),
-            file.empty() ? "" : fmt::format(" at {}:{}", file, frame.source_line()));
-    }
-    auto const is_foreign = [](const auto& frame) {
-        std::string_view const name = frame.first;
-        bool const is_library =
-            frame.second.contains("/include/c++/") || name.starts_with("void std::");
-        return !name.empty() && !is_runtime(name) && !is_library &&
-               !frame.second.contains("sim/kernel/");
-    };
-    auto const first = std::ranges::find_if(frames, is_foreign);
-    while (first != frames.end() && !is_foreign(frames.back())) {
-        frames.pop_back();
-    }
-    for (auto frame = first; frame != frames.end(); ++frame) {
-        mishap.backtrace +=
-            fmt::format("{}{}\n", frame->first.empty() ? "?" : frame->first, frame->second);
-    }
-    // An endless loop is interrupted at any of its functions.
-    if (first != frames.end() && mishap.kind != "endless_loop") {
-        std::string name = first->first;
-        constexpr std::string_view anonymous = "(anonymous namespace)::";
-        for (std::size_t at = 0; (at = name.find(anonymous)) != std::string::npos;) {
-            name.erase(at, anonymous.size());
+    for (const std::stacktrace_entry& entry : *state.backtrace) {
+        Frame const frame = frame_of(entry);
+        // An endless loop is interrupted in any of its functions.
+        if (frame.is_foreign && mishap.backtrace.empty() && mishap.kind != "endless_loop") {
+            mishap.function = frame.name;
         }
-        name.resize(std::min(name.size(), name.find_first_of("(<[ ")));
-        mishap.function = name.substr(name.rfind(':') + 1);
+        mishap.backtrace += frame.is_foreign ? frame.text + "\n" : "";
     }
 }
 

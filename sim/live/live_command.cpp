@@ -396,6 +396,10 @@ std::vector<Scenario> load_all(const LiveCommand& command) {
                 if (!scenario) {
                     throw LiveError{ExitCode::scenario, path + " is not valid"};
                 }
+                if (scenario->system != nullptr) {
+                    throw LiveError{ExitCode::scenario,
+                                    path + " names a system, which only a simulation can play"};
+                }
                 expect_of_users_brokers(command, *scenario);
                 scenarios.push_back(std::move(*scenario));
             }

@@ -14,5 +14,7 @@ struct SourceId {
     std::string build;   // name and version of the compiler
 };
 const SourceId& source_id();
+/// For a program with a user's system, whose sources and commit the build does not know.
+void set_source(std::string hash);
 
 }  // namespace brokersim

@@ -87,6 +87,7 @@ void Chronicle::begin_log(std::uint32_t nodes, std::string_view label, std::stri
     record_.outline.partitions.push_back({std::string{label}, nodes});
     record_.outline.brokers = nodes;
     record_.outline.run = run;
+    record_.outline.shows_storage = false;
 }
 
 void Chronicle::on_moment(const reports::Moment& moment) {
@@ -104,6 +105,7 @@ void Chronicle::on_moment(const reports::Moment& moment) {
 void Chronicle::on_rung(const reports::TracedMessage& message, const reports::Rung& facts) {
     std::uint32_t const id = messages_->id_of(message);
     record_.outline.producer_acks[message.producer] = reports::Acks::all;
+    record_.outline.shows_storage |= facts.step == Step::synced;
     rung(facts.step, {&id, 1}, facts);
 }
 

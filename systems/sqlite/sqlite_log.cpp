@@ -15,17 +15,19 @@ public:
         auto const mode = static_cast<std::size_t>(machine.setting("journal_mode"));
         sqlite3_open_v2("log.db", &database_, SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE,
                         vfs_.name());
-        // A crash of the last process may have left a transaction that is visible and not yet
-        // durable. The change of user_version commits one more, which syncs it.
-        execute(
-            std::format("PRAGMA locking_mode = {}; PRAGMA page_size = {}; PRAGMA synchronous = {};"
-                        "PRAGMA journal_mode = {}; PRAGMA wal_autocheckpoint = {};"
-                        "PRAGMA temp_store = memory;"
-                        "CREATE TABLE IF NOT EXISTS log (id INTEGER PRIMARY KEY, value TEXT);"
-                        "PRAGMA user_version = {}",
-                        mode == 3 ? "exclusive" : "normal", machine.setting("page_size"),
-                        machine.setting("synchronous"), modes.at(mode),
-                        machine.setting("wal_autocheckpoint"), machine.random(INT32_MAX)));
+        execute(std::format(
+            "PRAGMA locking_mode = {}; PRAGMA page_size = {}; PRAGMA synchronous = {};"
+            "PRAGMA journal_mode = {}; PRAGMA wal_autocheckpoint = {};"
+            "PRAGMA temp_store = memory;"
+            "CREATE TABLE IF NOT EXISTS log (id INTEGER PRIMARY KEY, value TEXT)",
+            mode == 3 ? "exclusive" : "normal", machine.setting("page_size"),
+            machine.setting("synchronous"), modes.at(mode), machine.setting("wal_autocheckpoint")));
+        // The last process may have left a transaction that is visible and not durable. One more
+        // commit syncs it. If its sync has failed, only writing it again helps: a checkpoint does.
+        if (machine.setting("syncs_at_start") != 0) {
+            execute(std::format("PRAGMA wal_checkpoint(TRUNCATE); PRAGMA user_version = {}",
+                                machine.random(INT32_MAX)));
+        }
     }
     ~Log() override { sqlite3_close(database_); }
 
@@ -87,5 +89,6 @@ brokersim::sys::Description brokersim_system() {
             {.name = "journal_mode", .type = word, .words = "delete truncate persist wal memory"},
             {.name = "synchronous", .type = word, .fallback = 3, .words = "off normal full extra"},
             {"page_size", size, 4096, 512, 65536},
-            {"wal_autocheckpoint", integer, 1000, 1, 1'000'000}}};
+            {"wal_autocheckpoint", integer, 1000, 1, 1'000'000},
+            {"syncs_at_start", flag, 1}}};
 }

@@ -10,6 +10,7 @@
 #include "faults/kinds.h"
 #include "reports/terms/rules.h"
 #include "scenarios/src/format/keys.h"
+#include "scenarios/src/format/knobs.h"
 #include "scenarios/src/format/layout.h"
 #include "scenarios/src/format/properties.h"
 #include "scenarios/src/format/scalar.h"
@@ -21,6 +22,7 @@
 
 #include <algorithm>
 #include <array>
+#include <set>
 #include <string_view>
 #include <vector>
 
@@ -91,6 +93,15 @@ std::vector<std::string_view> shape_words() {
         words.push_back(name_of(static_cast<Shape>(shape)));
     }
     return words;
+}
+
+/// The pattern of the settings and probes of other systems, which the schema cannot list.
+std::string name_of_a_system() {
+    std::set<std::string_view> own = {"judge"};
+    for (const KnobRow& knob : knob_table()) {
+        own.insert(knob.key.key.substr(0, knob.key.key.find('.')));
+    }
+    return quote_json(fmt::format(R"(^(?!({})\.)[a-z0-9-]+\.[a-z0-9_]+$)", fmt::join(own, "|")));
 }
 
 std::string any_event() {
@@ -410,7 +421,10 @@ std::string object_of(const std::string& place, Inherits inherits) {
     return fmt::format(
         R"({{"type": "object", {}"additionalProperties": false, "properties": {{{}}}{}{}}})",
         whole ? required_of(place) : "", joined(properties), whole ? rules_of_whole(place) : "",
-        place == "faults.script[]" ? kind_needs() : "");
+        place == "faults.script[]" ? kind_needs()
+        : place == "tuning"
+            ? fmt::format(R"(, "patternProperties": {{{}: {{}}}})", name_of_a_system())
+            : "");
 }
 
 /// Returns the keys that a file without `extends` must contain, and that other files may inherit.
@@ -467,8 +481,9 @@ std::string definitions() {
         {drawn(ValueType::duration, 0), drawn(ValueType::duration, 1), drawn(ValueType::size, 0),
          drawn(ValueType::size, 1),
          fmt::format(
-             R"("probe": {})",
-             described({broker::probe_names.begin(), broker::probe_names.end()}, meaning_of_event)),
+             R"("probe": {{"anyOf": [{}, {{"type": "string", "pattern": {}}}]}})",
+             described({broker::probe_names.begin(), broker::probe_names.end()}, meaning_of_event),
+             name_of_a_system()),
          fmt::format(R"("event": {})", any_event()),
          fmt::format(R"("property": {})", property_schema()), argument_definitions(),
          shared("when", "when", Inherits::no), shared("arm", "arm", Inherits::no),

@@ -81,6 +81,11 @@ bool uses_shared() {
     return uses;
 }
 
+std::string& own_system_name() {
+    static std::string name;
+    return name;
+}
+
 std::string shared_path(const std::string& path) {
     return uses_shared() ? shared_files() + "/" + path : path;
 }
@@ -92,8 +97,19 @@ std::string systems_folder() {
 
 }  // namespace
 
+void set_own_system(std::string name) {
+    own_system_name() = std::move(name);
+}
+
+const std::string& own_system() {
+    return own_system_name();
+}
+
 const std::vector<std::string>& library_roots() {
     static const std::vector<std::string> roots = [] {
+        if (!own_system().empty()) {
+            return std::vector{library_folder()};
+        }
         std::vector<std::string> found = {library_folder(), shared_path("scenarios/regressions")};
         if (uses_shared() && !scenarios_below({own_folder()}, std::nullopt).empty()) {
             found.insert(found.begin(), own_folder());
@@ -104,11 +120,11 @@ const std::vector<std::string>& library_roots() {
 }
 
 std::string library_folder() {
-    return shared_path("scenarios/library");
+    return own_system().empty() ? shared_path("scenarios/library") : own_folder();
 }
 
 std::string own_folder() {
-    return uses_shared() ? "scenarios" : "scenarios/library/own";
+    return uses_shared() || !own_system().empty() ? "scenarios" : "scenarios/library/own";
 }
 
 std::string schema_path() {

@@ -7,6 +7,12 @@
 
 namespace brokersim {
 
+/// Makes this the program of a user's system: its library is the folder `scenarios` of the working
+/// directory. Call it before the first scenario is parsed.
+void set_own_system(std::string name);
+/// Empty in brokersim itself.
+const std::string& own_system();
+
 /// The folders that are searched for a scenario name: those of the checkout. An installed program
 /// outside a checkout searches the user's folder `scenarios` and the installed folders.
 const std::vector<std::string>& library_roots();

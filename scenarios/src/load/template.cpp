@@ -4,6 +4,7 @@
 #include "broker_core/base/check.h"
 #include "scenarios/src/format/extends.h"
 #include "scenarios/src/format/layout.h"
+#include "scenarios/src/format/library.h"
 #include "scenarios/src/load/parser.h"
 #include "scenarios/src/syntax/diagnostic.h"
 #include "scenarios/src/syntax/json_reader.h"
@@ -50,26 +51,36 @@ std::string new_scenario(const NewScenario& what, const Scenario& from) {
     line("$schema", quote_json(what.schema));
     line("format", "1");
     line("name", quote_json(what.name));
-    line("why",
-         quote_json("The leader loses power during a sync: no acknowledged message may be lost."));
+    // A system may have no leader, and has none of the broker's probes.
+    bool const is_broker = from.system == nullptr && own_system().empty();
+    line("why", quote_json(fmt::format(
+                    "{} loses power during a sync: no acknowledged message may be lost.",
+                    is_broker ? "The leader" : "A node")));
     line("tags", R"(["mine"])");
     line("extends", quote_json(what.base));
+    if (from.system == nullptr && !is_broker) {
+        line("system", quote_json(own_system()));
+    }
     if (!from.plant.empty()) {
         line("plant", "null");
     }
     text += fmt::format(
-        "  \"faults\": {{\n"
+        "  \"faults\": {{{}\n"
         "    \"script\": [\n"
         "      {{\"id\": \"power\", \"at\": \"{}\", \"arm\": {{\"on\": \"sync\"}}, \"do\": "
         "\"crash\", \"target\": {}, \"for\": \"1s\",\n"
         "        \"args\": {{\"kind\": \"power\"}}}}\n"
         "    ]\n"
         "  }},\n",
+        is_broker
+            ? ""
+            : R"("swarm": false, "swarm_kinds": null, "swarm_pace": null, "swarm_aimed": null,)",
         sends_for_over_a_second(from.workload) ? "1s" : "0s",
-        quote_json(fmt::format("leader({}/0)", topic)));
-    text += fmt::format(R"("expect": {{"holds": ["no_lost_acks", "recovery_sound", "recovers"], {})"
-                        R"("sometimes": ["recovery_truncated_tail"]}}}})",
-                        deleted_expectation(from));
+        quote_json(is_broker ? fmt::format("leader({}/0)", topic) : "n1"));
+    text +=
+        fmt::format(R"("expect": {{"holds": ["no_lost_acks", "recovery_sound", "recovers"], {})"
+                    R"("sometimes": ["{}"]}}}})",
+                    deleted_expectation(from), is_broker ? "recovery_truncated_tail" : "node_down");
     JsonDocument const document = read_json({"", text}, 0, false);
     CHECK(document.root.has_value());
     return lay_out(*document.root);

@@ -1,0 +1,10 @@
+# brokersim_add_system(NAME SOURCE...): builds the program NAME, which has the commands of brokersim
+# and the system that one of the sources describes. NAME is an ordinary executable target.
+function(brokersim_add_system name)
+    get_property(shared GLOBAL PROPERTY BROKERSIM_SHARED_FILES)
+    set(glue ${CMAKE_CURRENT_BINARY_DIR}/${name}_program.cpp)
+    configure_file(${CMAKE_CURRENT_FUNCTION_LIST_DIR}/own_program.cpp.in ${glue} @ONLY)
+    add_executable(${name} ${ARGN} ${glue})
+    target_link_libraries(${name} PRIVATE brokersim::own_main)
+    target_compile_options(${name} PRIVATE -g)  # for backtraces
+endfunction()
