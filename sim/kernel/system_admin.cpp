@@ -27,7 +27,7 @@ bool SystemAdmin::administrate(const broker::AdminRequested& request) {
         return false;
     }
     SystemNode& node = nodes_[*leader - 1];
-    if (node.host.running.stopping || node.fiber.waits() || node.host.inbox.pauses.any()) {
+    if (node.host.running.stopping || !node.takes_events() || node.host.inbox.pauses.any()) {
         return false;
     }
     // A leader that blocks has begun with the request, and answers after this call has returned.

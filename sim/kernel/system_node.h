@@ -76,6 +76,8 @@ public:
     std::deque<Work> waiting;  // events that came while the process was blocked
     std::uint64_t calls = 0;   // since the fiber last began to run
 
+    /// False while the process is blocked, or has yet to return from its start.
+    [[nodiscard]] bool takes_events() const { return life.is_serving && !fiber.waits(); }
     /// Counts a call of the process, and returns whether it may have an effect.
     bool takes_call();
     /// Reports a call that the interface forbids, unless `is_allowed`. Returns that.

@@ -63,10 +63,10 @@ bool SystemNodes::defers(SystemNode& node, const Work& work) {
     if (machines_.defers(node.host, work)) {
         return true;
     }
-    if (node.fiber.waits()) {
+    if (!node.takes_events()) {
         node.waiting.push_back(work);
     }
-    return node.fiber.waits();
+    return !node.takes_events();
 }
 
 void SystemNodes::step(SystemNode& node, std::function<void()> task) {
@@ -172,7 +172,7 @@ void SystemNodes::handle_waiting(SystemNode& node) {
         return;
     }
     is_catching_up_[host] = true;
-    while (!node.waiting.empty() && !node.fiber.waits()) {
+    while (!node.waiting.empty() && node.takes_events()) {
         Work const work = node.waiting.front();
         node.waiting.pop_front();
         handler_.handle(work);
@@ -284,7 +284,7 @@ bool SystemNodes::stop(std::uint32_t index) {
     }
     run_.trace.line(
         [&] { return fmt::format("n{}/{} SIGTERM", node.id(), node.host.incarnation); });
-    node.life.owes_stop = node.fiber.waits() || !node.life.is_serving;
+    node.life.owes_stop = !node.takes_events();
     if (!node.life.owes_stop) {
         ask_to_stop(node);
     }
