@@ -253,7 +253,7 @@ endfunction()
 
 # The libraries that hold the broker's decisions, for coverage and for mutation testing.
 set(BROKERSIM_BROKER_LOGIC
-    broker_groups broker_node broker_partition broker_raft broker_server broker_wal)
+    broker_groups broker_node broker_partition broker_raft broker_reserve broker_server broker_wal)
 
 # brokersim_sources_of(LIBRARY RESULT): the paths of its sources.
 function(brokersim_sources_of library result)

@@ -8,4 +8,4 @@ brokersim_library(brokersim_clients brokersim::clients
             group/consumer_protocol.cpp group/coordinator_link.cpp group/fetcher.cpp
             group/group_admin.cpp group/group_history.cpp group/member.cpp
             group/member_offsets.cpp group/membership.cpp
-    LINK brokersim::devices brokersim::diagnosis broker::partition)
+    LINK brokersim::devices brokersim::diagnosis broker::server)

@@ -4,4 +4,4 @@ brokersim_library(brokersim_devices brokersim::devices
             failed_operations.cpp file_contents.cpp link_delays.cpp links.cpp operation_runner.cpp
             operation_text.cpp owed_errors.cpp power_loss.cpp shared_bytes.cpp travel_times.cpp
             unwritten_bytes.cpp virtual_disk.cpp
-    LINK brokersim::engine broker::server)
+    LINK brokersim::engine broker::reserve)

@@ -69,14 +69,19 @@ void Store::submit(Kind kind, std::string_view arguments, Done done) {
 
 void Store::write_next() {
     std::ignore = log_.append(queue_.front().record, [this](sys::DiskResult<> result) {
-        std::vector<Done> ended;
+        Operation first = std::move(queue_.front());
+        queue_.pop_front();
+        std::vector<Done> ended = {std::move(first.done)};
         if (result) {
-            apply(queue_.front().record);
+            apply(first.record);
+        } else if (first.kind != compacts) {
+            for (Operation& later : queue_) {
+                if (later.kind == appends) {
+                    ended.push_back(std::move(later.done));
+                }
+            }
+            std::erase_if(queue_, [](const Operation& later) { return later.kind == appends; });
         }
-        do {
-            ended.push_back(std::move(queue_.front().done));
-            queue_.pop_front();
-        } while (!result && !queue_.empty() && queue_.front().kind == appends);
         if (!queue_.empty()) {
             write_next();
         }

@@ -29,7 +29,7 @@ public:
     int bootstrap(const raft_configuration& configuration);
     int set_vote(raft_term new_term, raft_id new_vote);
 
-    // These complete in order. If an append fails, so do those that wait behind it.
+    // These complete in order. If one fails to change the log, the appends behind it fail too.
     void append(std::span<const raft_entry> added, Done done);
     void truncate(raft_index index, Done done);
     /// trailing: the entries to keep before the end of the snapshot; 0: it replaces all entries.

@@ -27,6 +27,12 @@ brokersim_test(test_sim SIM_HEADERS
 target_compile_definitions(test_sim PRIVATE
     BROKERSIM_LIBRARY_DIR="scenarios/library")
 
+# It links nothing of the broker's Raft, WAL or protocol.
+brokersim_test(test_kernel
+    SOURCES kernel/mishaps_test.cpp kernel/reported_logs_test.cpp kernel/simulation_test.cpp
+            kernel/system_scenarios_test.cpp
+    LINK brokersim::kernel)
+
 # What runs around the runs: worker processes, and the order of their work.
 brokersim_test(test_workers SIM_HEADERS
     SOURCES process/pool_test.cpp process/process_clock_test.cpp process/subprocess_test.cpp
