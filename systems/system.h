@@ -16,6 +16,7 @@
 #include <memory>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 namespace brokersim::sys {
@@ -41,7 +42,7 @@ using DiskResult = std::expected<Value, DiskError>;
 /// that the process does has an effect, and it is destroyed when its step returns.
 ///
 /// A call with `done` returns at once, and `done` gets the result in a later step. Such operations
-/// complete in any order. If the call itself returns not_found, `done` is not called.
+/// complete in any order, and the call copies its arguments.
 class Disk {
 public:
     using Done = std::function<void(DiskResult<>)>;
@@ -53,18 +54,54 @@ public:
     virtual DiskResult<std::string> read(std::string_view file, std::uint64_t offset = 0,
                                          std::uint64_t length = UINT64_MAX) = 0;
     /// Makes an empty file, in place of any file of that name.
-    virtual DiskResult<> create(std::string_view file, Done done = {}) = 0;
+    DiskResult<> create(std::string_view file) { return await({Kind::create, file}); }
     /// The file must exist. A gap reads as zeros.
-    virtual DiskResult<> write(std::string_view file, std::uint64_t offset, std::string_view data,
-                               Done done = {}) = 0;
-    virtual DiskResult<> truncate(std::string_view file, std::uint64_t size, Done done = {}) = 0;
-    virtual DiskResult<> sync(std::string_view file, Done done = {}) = 0;
+    DiskResult<> write(std::string_view file, std::uint64_t offset, std::string_view data) {
+        return await({Kind::write, file, offset, data});
+    }
+    DiskResult<> truncate(std::string_view file, std::uint64_t size) {
+        return await({Kind::truncate, file, size});
+    }
+    DiskResult<> sync(std::string_view file) { return await({Kind::sync, file}); }
     /// Replaces any file named `to`, atomically.
-    virtual DiskResult<> rename(std::string_view from, std::string_view to, Done done = {}) = 0;
-    virtual DiskResult<> remove(std::string_view file, Done done = {}) = 0;
-    virtual DiskResult<> sync_directory(Done done = {}) = 0;
+    DiskResult<> rename(std::string_view from, std::string_view to) {
+        return await({Kind::rename, from, 0, to});
+    }
+    DiskResult<> remove(std::string_view file) { return await({Kind::remove, file}); }
+    DiskResult<> sync_directory() { return await({Kind::sync_directory}); }
+
+    void create(std::string_view file, Done done) { begin({Kind::create, file}, std::move(done)); }
+    void write(std::string_view file, std::uint64_t offset, std::string_view data, Done done) {
+        begin({Kind::write, file, offset, data}, std::move(done));
+    }
+    void truncate(std::string_view file, std::uint64_t size, Done done) {
+        begin({Kind::truncate, file, size}, std::move(done));
+    }
+    void sync(std::string_view file, Done done) { begin({Kind::sync, file}, std::move(done)); }
+    void rename(std::string_view from, std::string_view to, Done done) {
+        begin({Kind::rename, from, 0, to}, std::move(done));
+    }
+    void remove(std::string_view file, Done done) { begin({Kind::remove, file}, std::move(done)); }
+    void sync_directory(Done done) { begin({Kind::sync_directory}, std::move(done)); }
 
 protected:
+    enum class Kind : std::uint8_t {
+        create,
+        write,
+        truncate,
+        sync,
+        rename,
+        remove,
+        sync_directory
+    };
+    struct Change {
+        Kind kind;
+        std::string_view file = {};
+        std::uint64_t number = 0;
+        std::string_view text = {};
+    };
+    virtual DiskResult<> await(const Change& change) = 0;
+    virtual void begin(const Change& change, Done done) = 0;
     virtual ~Disk() = default;
 };
 

@@ -39,7 +39,7 @@ std::string bug_counts(const Summary& summary, bool are_tolerated) {
 
 void add_unplayed(const Summary& summary, std::vector<std::string>& lines) {
     const Manifest& manifest = summary.manifest;
-    if (!summary.has_planted_bugs() && summary.red_bugs() == 0) {
+    if (!summary.has_planted_bugs() && summary.red_bugs() == 0 && manifest.plays_broker()) {
         lines.emplace_back("no planted bug ran, so a pass proves little");
     }
     if (manifest.not_built > 0) {

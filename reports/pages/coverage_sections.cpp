@@ -73,6 +73,10 @@ Pieces outlook_of(const Summary& summary) {
     if (!summary.sampled_all()) {
         return {{Style::bold, "Yes:"}, " this one ended before every scenario had a run."};
     }
+    if (bugs.seen_once() == 0 && !summary.manifest.plays_broker()) {
+        return {{Style::bold, "Unknown:"},
+                " nothing measures how much of this system the runs reached."};
+    }
     if (bugs.seen_once() + probes.seen_once() == 0 && !finds_lines_late(summary)) {
         return {{Style::bold, "Probably not:"},
                 " the curve is flat, and nothing was seen only once."};
@@ -224,8 +228,10 @@ void write_discovery(Document& document, const Summary& summary) {
     Pieces outlook = outlook_of(summary);
     outlook.emplace_back(bound_sentence(summary));
     document.paragraph(outlook);
-    document.curve(
-        curve_of(summary.probe_discovery, summary.seeds, "situations of the broker reached"));
+    if (summary.manifest.plays_broker()) {
+        document.curve(
+            curve_of(summary.probe_discovery, summary.seeds, "situations of the broker reached"));
+    }
     if (!summary.bugs.empty()) {
         document.curve(curve_of(summary.bug_discovery, summary.seeds, "bugs found"));
     }
@@ -245,7 +251,9 @@ void write_discovery(Document& document, const Summary& summary) {
 
 void write_coverage(Document& document, const Summary& summary) {
     document.heading("What was tested, and what never was");
-    write_probes(document, summary);
+    if (summary.manifest.plays_broker()) {
+        write_probes(document, summary);
+    }
     if (summary.untested.lines > 0) {
         write_lines(document, summary.untested);
     }

@@ -38,6 +38,9 @@ std::string to_json(const Manifest& manifest) {
                              {"sometimes_after", one.sometimes_after},
                              {"chunks_reserved", one.chunks_reserved},
                              {"first_chunk", one.first_chunk}});
+        if (!one.system.empty()) {
+            scenarios.back()["system"] = one.system;
+        }
         for (std::uint64_t const seed : one.listed_seeds) {
             scenarios.back()["listed_seeds"].push_back(seed_text(seed));
         }
@@ -127,6 +130,7 @@ std::expected<Manifest, std::string> parse_manifest(std::string_view json) {
                 one.at("sometimes_after").get<std::uint64_t>(),
                 one.value("chunks_reserved", std::uint64_t{0})});
             manifest.scenarios.back().first_chunk = one.value("first_chunk", std::uint64_t{0});
+            manifest.scenarios.back().system = one.value("system", "");
             for (const std::string& seed : one.value("listed_seeds", std::vector<std::string>{})) {
                 manifest.scenarios.back().listed_seeds.push_back(from_hex(seed));
             }

@@ -1,6 +1,7 @@
 // The manifest of a campaign: its seed, shard, build and scenarios, and their JSON form.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <expected>
 #include <optional>
@@ -32,6 +33,7 @@ struct CampaignScenario {
     /// The campaign-wide number of this scenario's first chunk. The scenario starts later if the
     /// initial chunks of the preceding scenario reach past this number.
     std::uint64_t first_chunk = 0;
+    std::string system = {};  // empty: the broker
 
     /// Whether the scenario must not pass: it plants a bug, must violate a property, or must be
     /// void.
@@ -71,6 +73,11 @@ struct Manifest {
     // The campaign to compare with, and whether its bugs are tolerated; --resume reuses them.
     std::string previous = {};
     bool only_new = false;
+
+    /// False if all scenarios name other systems, which have none of its probes or planted bugs.
+    [[nodiscard]] bool plays_broker() const {
+        return scenarios.empty() || std::ranges::contains(scenarios, "", &CampaignScenario::system);
+    }
 };
 /// Hashes of the scenarios that must not pass.
 std::set<std::string> canary_hashes(const Manifest& manifest);

@@ -76,7 +76,8 @@ void add_chunks(const Merge& merge, Summary& summary) {
         summary.canaries.push_back(std::move(canary));
     }
     for (std::size_t probe = 0; probe < broker::probe_count; ++probe) {
-        if (!probes.contains(static_cast<std::uint32_t>(probe))) {
+        if (!probes.contains(static_cast<std::uint32_t>(probe)) &&
+            summary.manifest.plays_broker()) {
             summary.probes_missed.emplace_back(broker::probe_names[probe]);
         }
     }

@@ -4,6 +4,7 @@
 #include "broker_core/base/hash.h"
 #include "reports/results/merge.h"
 #include "scenarios/src/format/library.h"
+#include "scenarios/src/format/systems.h"
 #include "sim/harness/regress.h"
 #include "sim/harness/scenario_files.h"
 #include "sim/harness/seed_plan.h"
@@ -58,6 +59,7 @@ reports::CampaignScenario describe(const Scenario& scenario, const std::string& 
         one.mutant.empty() ? std::max<std::uint64_t>(scenario.run.seed_count, 1) : canary_seeds_max;
     one.listed_seeds = scenario.run.seed_list;
     one.drawn = draws_anything(scenario) && scenario.expect.kind == ExpectSpec::Kind::holds;
+    one.system = scenario.system == nullptr ? "" : scenario.system->name;
     one.sometimes = scenario.expect.sometimes;
     one.sometimes_after = std::max(4 * scenario.run.seed_count, sometimes_after_min);
     std::uint64_t const usual = scenario.faults.swarm || scenario.tuning.swarm ? 8 : 1;
@@ -191,7 +193,7 @@ ExitCode make_manifest(const CampaignCommand& command, reports::Manifest& manife
             return ExitCode::nothing_ran;
         }
     } else if (std::none_of(manifest.scenarios.begin(), manifest.scenarios.end(), plants) &&
-               files::is_directory(library_folder() + "/canaries")) {
+               manifest.plays_broker() && files::is_directory(library_folder() + "/canaries")) {
         by_name = false;
         if (ExitCode const added =
                 add_scenarios(library_folder() + "/canaries", {}, manifest.scenarios);

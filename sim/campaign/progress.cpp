@@ -63,14 +63,17 @@ std::string Progress::line(const DriverState& state) const {
                            per_chunk * static_cast<double>(*state.chunks_in_all - state.chunks));
     }
     return fmt::format(
-        "{} seeds, {:.0f}/s | {:.2f} virtual h/s | {} signatures, last new {} | probes {}/{} | "
+        "{} seeds, {:.0f}/s | {:.2f} virtual h/s | {} signatures, last new {} | {}"
         "void {} inconclusive {} | left {}",
         state.seeds, static_cast<double>(state.seeds) / elapsed,
         seconds(state.virtual_ns) / 3600 / elapsed, state.signatures.size(),
         state.last_new_ns < 0
             ? std::string{"never"}
             : fmt::format("{:.0f} s ago", seconds(state.elapsed_ns - state.last_new_ns)),
-        state.probes.size(), broker::probe_count, state.voided, state.inconclusive, left);
+        state.probes.empty()
+            ? ""
+            : fmt::format("probes {}/{} | ", state.probes.size(), broker::probe_count),
+        state.voided, state.inconclusive, left);
 }
 
 void Progress::tell(const DriverState& state, std::string_view phase) {

@@ -1,6 +1,7 @@
 // The texts of the footers. packaging/help_text.py reads their headings and their layout.
 #include "sim/command/help_footers.h"
 
+#include "scenarios/src/format/library.h"
 #include "sim/process/exit_code_table.h"
 
 #include <CLI/CLI.hpp>
@@ -50,7 +51,8 @@ std::string exit_codes_help() {
 }  // namespace
 
 void add_help_footers(CLI::App& app) {
-    app.footer(fmt::format("{}\n{}", program_examples, exit_codes_help()));
+    app.footer(
+        fmt::format("{}\n{}", own_system().empty() ? program_examples : "", exit_codes_help()));
     app.get_subcommand("replay")->footer(
         "Exit codes: 0 the run passes, 1 it fails, 4 it differs although the sources are the same, "
         "6 it is void.");

@@ -161,7 +161,9 @@ void Tally::print_counters(const ScenarioOutcome& outcome) const {
     } else {
         say(faults_.empty() ? "" : fault_table(faults_, outcome.runs));
         say(reports::check_table(checks_));
-        say(reports::check_table(probe_counts(probes_), "probes", "not reached"));
+        if (loaded_.scenario.system == nullptr) {
+            say(reports::check_table(probe_counts(probes_), "probes", "not reached"));
+        }
     }
 }
 

@@ -387,7 +387,9 @@ std::string run_or_bundle(const std::string& bundle, const std::string& path, st
 
 }  // namespace
 
-std::string command_block(const std::string& bundle, const std::string& path, std::uint64_t seed) {
+std::string command_block(const std::string& bundle, const std::string& path,
+                          const RunResult& result) {
+    std::uint64_t const seed = result.seed;
     std::string text;
     const std::string& call = program_call();
     std::string const run = run_or_bundle(bundle, path, seed);
@@ -395,7 +397,7 @@ std::string command_block(const std::string& bundle, const std::string& path, st
     broker::append_text(text, "to see what happened:\n    {} replay {} --log short\n", call, what);
     broker::append_text(text, "to explain it:\n    {} explain {}\n", call, what);
     broker::append_text(text, "to see it in a browser:\n    {} report {}\n", call, what);
-    if (call == call_in_checkout) {
+    if (call == call_in_checkout && result.system.empty()) {
         broker::append_text(
             text,
             "to rank the functions that may cause it, after another build:\n    ./dev locate {}\n",
@@ -518,9 +520,8 @@ std::string closing_block(const RunResult& result, const std::string& path,
     if (result.verdict != RunVerdict::fail) {
         return verdict_text(result) + void_commands(bundle, path, result.seed);
     }
-    return failure_text(result) + (result.ended_by_watch
-                                       ? hang_commands(bundle, path, result)
-                                       : command_block(bundle, path, result.seed));
+    return failure_text(result) + (result.ended_by_watch ? hang_commands(bundle, path, result)
+                                                         : command_block(bundle, path, result));
 }
 
 }  // namespace brokersim

@@ -69,7 +69,8 @@ std::string fate_text(ElementFate fate);
 
 /// The commands that show, explain, shrink and repeat a failure, each on its own line. bundle:
 /// empty if none was written. path: empty if only the bundle describes the run.
-std::string command_block(const std::string& bundle, const std::string& path, std::uint64_t seed);
+std::string command_block(const std::string& bundle, const std::string& path,
+                          const RunResult& result);
 
 /// Formats a seed as "0x" and hexadecimal digits.
 std::string seed_text(std::uint64_t seed);

@@ -40,6 +40,9 @@ ExitCode code_of(const Scenario& scenario, const ScenarioOutcome& outcome) {
     if (outcome.runs == 0) {
         return ExitCode::nothing_ran;
     }
+    if (outcome.is_nondeterministic) {
+        return ExitCode::nondeterminism;
+    }
     // A planted bug may keep the broker from reaching probes that the base scenario expects.
     bool const has_missed = !outcome.missed.empty() && scenario.plant.empty();
     ExitCode const met = has_missed ? ExitCode::inconclusive : ExitCode::ok;
@@ -209,6 +212,7 @@ ScenarioOutcome run_seeds(const Scenario& scenario, const std::vector<std::uint6
         outcome.asked += result.asked;
         outcome.never_sent += result.never_sent;
         outcome.lost_legally += result.lost_legally;
+        outcome.is_nondeterministic |= std::ranges::contains(result.violated, nondeterminism);
         outcome.excused += result.is_excused ? 1U : 0U;
         outcome.passed += result.verdict == name_of(RunVerdict::pass) ? 1U : 0U;
         outcome.failed += result.verdict == name_of(RunVerdict::fail) ? 1U : 0U;

@@ -36,10 +36,11 @@ struct ScenarioOutcome {
     std::int64_t virtual_ns = 0;
     std::int64_t wall_ns = 0;
     std::uint64_t acked = 0;
-    std::uint64_t asked = 0;          // messages that the scenario asks for
-    std::uint64_t never_sent = 0;     // messages that the run had no time to send
-    std::uint64_t lost_legally = 0;   // messages
-    std::uint64_t excused = 0;        // runs with RunResult::is_excused
+    std::uint64_t asked = 0;         // messages that the scenario asks for
+    std::uint64_t never_sent = 0;    // messages that the run had no time to send
+    std::uint64_t lost_legally = 0;  // messages
+    std::uint64_t excused = 0;       // runs with RunResult::is_excused
+    bool is_nondeterministic = false;
     std::vector<std::string> missed;  // entries of `sometimes` not reached, after enough seeds
     /// Whether no random fault took effect, although enough seeds had some.
     bool has_only_idle_faults = false;

@@ -64,6 +64,9 @@ reports::SeedResult seed_result_of(const Scenario& scenario, const RunOptions& o
         }
     }
     seed.checks = run.check_counts();
+    if (scenario.system != nullptr) {  // most rules are of the broker alone
+        std::erase_if(seed.checks, [](const reports::CheckCount& one) { return one.times == 0; });
+    }
     seed.sometimes = sometimes_reached(scenario, run);
     return seed;
 }

@@ -131,13 +131,19 @@ Frame frame_of(const std::stacktrace_entry& entry) {
 }
 
 void add_backtrace(Mishap& mishap) {
+    std::size_t repetitions = 0;
     for (const std::stacktrace_entry& entry : *state.backtrace) {
         Frame const frame = frame_of(entry);
         // An endless loop is interrupted in any of its functions.
         if (frame.is_foreign && mishap.backtrace.empty() && mishap.kind != "endless_loop") {
             mishap.function = frame.name;
         }
-        mishap.backtrace += frame.is_foreign ? frame.text + "\n" : "";
+        bool const repeats = mishap.backtrace.ends_with(frame.text + "\n");
+        repetitions += frame.is_foreign && repeats ? 1U : 0U;
+        mishap.backtrace += frame.is_foreign && !repeats ? frame.text + "\n" : "";
+    }
+    if (repetitions > frames_max / 2) {
+        mishap.text += ", deep in a recursion";
     }
 }
 

@@ -30,36 +30,6 @@ sys::DiskResult<> NodeDisk::result_of(broker::DiskOutcome outcome) {
     return dead;
 }
 
-template <class Submit>
-sys::DiskResult<> NodeDisk::operate(std::optional<std::string_view> file, Done done,
-                                    Submit submit) {
-    if (!node_.takes_call()) {
-        return dead;
-    }
-    if (file && !node_.host.disk->files().inode_named(*file)) {
-        return not_found;
-    }
-    OpId const op = operations_.draw();
-    submit(op);
-    if (done) {
-        node_.life.callbacks.emplace(op.value(), std::move(done));
-        return {};
-    }
-    node_.life.awaited = op;
-    node_.fiber.wait();
-    node_.life.awaited.reset();
-    return node_.life.is_alive ? result_of(node_.life.result->outcome) : dead;
-}
-
-template <class Submit>
-sys::DiskResult<> NodeDisk::operate_on_handle(std::string_view file, Done done, Submit submit) {
-    return operate(file, std::move(done), [&](OpId op) {
-        FileHandle const handle = node_.host.disk->reopen(file);
-        submit(op, handle);
-        node_.host.disk->close(handle);
-    });
-}
-
 std::vector<std::string> NodeDisk::list() {
     return node_.takes_call() ? node_.host.disk->list() : std::vector<std::string>{};
 }
@@ -88,9 +58,9 @@ sys::DiskResult<std::string> NodeDisk::read(std::string_view file, std::uint64_t
         if (left == 0) {
             return content;
         }
-        if (auto const done =
-                operate(file, {}, [&](OpId op) { node_.host.disk->read(op, file, from, left); });
-            !done) {
+        OpId const op = operations_.draw();
+        node_.host.disk->read(op, file, from, left);
+        if (auto const done = wait_for(op); !done) {
             return std::unexpected{done.error()};
         }
         const Bytes& part = node_.life.result->content;
@@ -98,54 +68,74 @@ sys::DiskResult<std::string> NodeDisk::read(std::string_view file, std::uint64_t
     }
 }
 
-sys::DiskResult<> NodeDisk::create(std::string_view file, Done done) {
-    return operate({}, std::move(done),
-                   [&](OpId op) { node_.host.disk->close(node_.host.disk->create(op, file)); });
-}
-
-sys::DiskResult<> NodeDisk::write(std::string_view file, std::uint64_t offset,
-                                  std::string_view data, Done done) {
-    if (!node_.allows(offset <= file_bytes_max - std::min(file_bytes_max, data.size()), "write",
-                      "bytes beyond 1 GiB")) {
-        return dead;
+std::expected<OpId, sys::DiskResult<>> NodeDisk::submit(const Change& change) {
+    using Ended = std::unexpected<sys::DiskResult<>>;
+    VirtualDisk& disk = *node_.host.disk;
+    if (!node_.takes_call() ||
+        !node_.allows(
+            change.number <= file_bytes_max - std::min(file_bytes_max, change.text.size()),
+            change.kind == Kind::write ? "write" : "truncate", "a file beyond 1 GiB")) {
+        return Ended{dead};
     }
-    if (data.empty()) {
-        if (done) {
-            node_.after({}, [done = std::move(done)] { done({}); });
-        }
-        return {};
+    bool const needs_file = change.kind != Kind::create && change.kind != Kind::sync_directory;
+    if (needs_file && !disk.files().inode_named(change.file)) {
+        return Ended{not_found};
     }
-    return operate_on_handle(file, std::move(done), [&](OpId op, FileHandle handle) {
-        trace_.fold(content_hash(broker::as_bytes(data)) ^ offset);
-        node_.host.disk->write(op, handle, offset, broker::as_bytes(data));
-    });
-}
-
-sys::DiskResult<> NodeDisk::truncate(std::string_view file, std::uint64_t size, Done done) {
-    if (!node_.allows(size <= file_bytes_max, "truncate", "a size beyond 1 GiB")) {
-        return dead;
+    if (change.kind == Kind::write && change.text.empty()) {
+        return Ended{sys::DiskResult<>{}};
     }
-    return operate_on_handle(file, std::move(done), [&](OpId op, FileHandle handle) {
-        node_.host.disk->truncate(op, handle, size);
-    });
+    OpId const op = operations_.draw();
+    std::optional<FileHandle> handle;
+    switch (change.kind) {
+        case Kind::create:
+            handle = disk.create(op, change.file);
+            break;
+        case Kind::write:
+            trace_.fold(content_hash(broker::as_bytes(change.text)) ^ change.number);
+            disk.write(op, handle.emplace(disk.reopen(change.file)), change.number,
+                       broker::as_bytes(change.text));
+            break;
+        case Kind::truncate:
+            disk.truncate(op, handle.emplace(disk.reopen(change.file)), change.number);
+            break;
+        case Kind::sync:
+            disk.sync(op, handle.emplace(disk.reopen(change.file)));
+            break;
+        case Kind::rename:
+            disk.rename(op, change.file, change.text);
+            break;
+        case Kind::remove:
+            disk.remove(op, change.file);
+            break;
+        case Kind::sync_directory:
+            disk.sync_dir(op);
+            break;
+    }
+    if (handle) {
+        disk.close(*handle);
+    }
+    return op;
 }
 
-sys::DiskResult<> NodeDisk::sync(std::string_view file, Done done) {
-    return operate_on_handle(file, std::move(done), [&](OpId op, FileHandle handle) {
-        node_.host.disk->sync(op, handle);
-    });
+sys::DiskResult<> NodeDisk::wait_for(OpId op) {
+    node_.life.awaited = op;
+    node_.fiber.wait();
+    node_.life.awaited.reset();
+    return node_.life.is_alive ? result_of(node_.life.result->outcome) : dead;
 }
 
-sys::DiskResult<> NodeDisk::rename(std::string_view from, std::string_view to, Done done) {
-    return operate(from, std::move(done), [&](OpId op) { node_.host.disk->rename(op, from, to); });
+sys::DiskResult<> NodeDisk::await(const Change& change) {
+    auto const op = submit(change);
+    return op ? wait_for(*op) : op.error();
 }
 
-sys::DiskResult<> NodeDisk::remove(std::string_view file, Done done) {
-    return operate(file, std::move(done), [&](OpId op) { node_.host.disk->remove(op, file); });
-}
-
-sys::DiskResult<> NodeDisk::sync_directory(Done done) {
-    return operate({}, std::move(done), [&](OpId op) { node_.host.disk->sync_dir(op); });
+void NodeDisk::begin(const Change& change, Done done) {
+    done = done ? std::move(done) : [](sys::DiskResult<>) {};
+    if (auto const op = submit(change)) {
+        node_.life.callbacks.emplace(op->value(), std::move(done));
+    } else {
+        node_.after({}, [done = std::move(done), result = op.error()] { done(result); });
+    }
 }
 
 }  // namespace brokersim

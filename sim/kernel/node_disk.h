@@ -1,11 +1,9 @@
 // NodeDisk: the blocking and the asynchronous calls of one process on its virtual disk.
 #pragma once
 
-#include "broker_core/env/disk.h"
+#include "sim/devices/virtual_disk.h"
 #include "sim/engine/trace.h"
 #include "systems/system.h"
-
-#include <optional>
 
 namespace brokersim {
 
@@ -20,21 +18,13 @@ public:
     sys::DiskResult<std::uint64_t> size(std::string_view file) override;
     sys::DiskResult<std::string> read(std::string_view file, std::uint64_t offset,
                                       std::uint64_t length) override;
-    sys::DiskResult<> create(std::string_view file, Done done) override;
-    sys::DiskResult<> write(std::string_view file, std::uint64_t offset, std::string_view data,
-                            Done done) override;
-    sys::DiskResult<> truncate(std::string_view file, std::uint64_t size, Done done) override;
-    sys::DiskResult<> sync(std::string_view file, Done done) override;
-    sys::DiskResult<> rename(std::string_view from, std::string_view to, Done done) override;
-    sys::DiskResult<> remove(std::string_view file, Done done) override;
-    sys::DiskResult<> sync_directory(Done done) override;
 
 private:
-    /// Calls submit(op), and waits for the operation unless there is a `done`. file: must exist.
-    template <class Submit>
-    sys::DiskResult<> operate(std::optional<std::string_view> file, Done done, Submit submit);
-    template <class Submit>
-    sys::DiskResult<> operate_on_handle(std::string_view file, Done done, Submit submit);
+    sys::DiskResult<> await(const Change& change) override;
+    void begin(const Change& change, Done done) override;
+    /// The operation, or else the result of a change that needs none.
+    std::expected<OpId, sys::DiskResult<>> submit(const Change& change);
+    sys::DiskResult<> wait_for(OpId op);
 
     SystemNode& node_;
     Trace& trace_;

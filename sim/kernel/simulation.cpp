@@ -88,6 +88,9 @@ std::optional<Simulation::End> Simulation::next_event() {
             return End::by_watch;
         }
     }
+    if (!violations_.empty() && violations_.list().back().place == "endless_loop") {
+        return End::complete;  // each further one would take seconds
+    }
     if (past >= run_.config.max_events) {
         return End::cut_off;
     }

@@ -1,11 +1,10 @@
 // Compares the hash states of two plays, and describes the first event that differs.
 #include "sim/run/determinism.h"
 
-#include "reports/diagnosis/timeline.h"
+#include "reports/diagnosis/diagnosis.h"
 #include "sim/engine/observer.h"
 #include "sim/engine/work_text.h"
 #include "sim/run/play.h"
-#include "sim/run/verdict.h"
 
 #include <fmt/core.h>
 
@@ -18,10 +17,10 @@ class EventText final : public TraceSink, public RunObserver {
 public:
     explicit EventText(std::uint64_t event) : event_{event} {}
 
-    void on_event(std::uint64_t number, Time time, const Work& work) override {
+    void on_event(std::uint64_t number, Time now, const Work& work) override {
         if (number == event_) {
-            text = fmt::format(" at {}: {}", reports::seconds_text(time.nanoseconds()),
-                               work_text(static_cast<std::uint8_t>(work.kind), work.target));
+            text = ": " + work_text(static_cast<std::uint8_t>(work.kind), work.target);
+            time = now;
         }
     }
     [[nodiscard]] bool wants(std::uint64_t event) const override { return event == event_; }
@@ -31,6 +30,7 @@ public:
     }
 
     std::string text;
+    Time time;
 
 private:
     std::uint64_t event_;
@@ -54,14 +54,16 @@ void check_determinism(const Scenario& scenario, const RunOptions& options, RunR
     EventText third{event};
     again.sink = &third;
     play(scenario, result.seed, again, &third);
-    result.verdict = RunVerdict::void_run;
-    add_void(result, VoidReason::broken_accounting,
-             fmt::format("the system is not deterministic: two plays of this seed first differ in "
-                         "event {}{}. Look at that step and the one before it on that node for a "
-                         "global or static variable, which outlives a crash; a real clock, random "
-                         "number, file or thread; memory that was never set; or an order that "
-                         "depends on addresses",
-                         event, third.text));
+    // What else the run shows may never show again.
+    result.verdict = RunVerdict::fail;
+    result.violated = {std::string{nondeterminism}};
+    result.signature = reports::unseen_signature("", nondeterminism, "differs");
+    result.violations = {{.id = std::string{nondeterminism},
+                          .text = "two plays of this seed first differ in this event" + third.text,
+                          .event = event,
+                          .time = third.time}};
+    result.symptoms.clear();
+    add_symptom(result.symptoms, nondeterminism, {});
 }
 
 }  // namespace brokersim

@@ -5,8 +5,8 @@
 
 namespace brokersim {
 
-/// Plays the run of `result` again, and makes it void if the two differ. The reason names the first
-/// event that differs, and the likely causes. Requires RunResult::states.
+/// Plays the run of `result` again. If the two differ, the result fails with `nondeterminism`
+/// alone, at the first event that differs. Requires RunResult::states.
 void check_determinism(const Scenario& scenario, const RunOptions& options, RunResult& result);
 
 }  // namespace brokersim

@@ -103,6 +103,7 @@ RunResult result_of(const Scenario& scenario, const RunConfig& config, const Run
     RunResult result;
     result.scenario = scenario.name;
     result.seed = seed;
+    result.system = config.system == nullptr ? "" : config.system->name;
     result.drawn = config.drawn_values;
     result.checkpoints = trace.checkpoints();
     result.states = trace.states();

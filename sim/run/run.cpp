@@ -136,7 +136,8 @@ RunResult run_once(const Scenario& scenario, std::uint64_t seed, const RunOption
     RunResult result = scenario.system == nullptr || !options.diagnose
                            ? play(scenario, seed, options, options.observer)
                            : play_checked(scenario, seed, options);
-    if (result.verdict == RunVerdict::fail && options.diagnose && !result.ended_by_watch) {
+    if (result.verdict == RunVerdict::fail && options.diagnose && !result.ended_by_watch &&
+        !result.violates(nondeterminism)) {
         reports::Timeline timeline = observe(scenario, seed, options, result);
         diagnose(scenario, seed, options, timeline, result);
     }

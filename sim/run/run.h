@@ -29,6 +29,9 @@ enum class RunVerdict : std::uint8_t { pass, fail, inconclusive, void_run };
 /// "pass", "fail", "inconclusive", "void".
 std::string_view name_of(RunVerdict verdict);
 
+/// The rule that a system breaks if one seed gives two different runs.
+inline constexpr std::string_view nondeterminism = "NONDETERMINISM";
+
 /// The outcome of one element of the plan, for reports.
 struct FaultLine {
     std::string id;
@@ -104,6 +107,7 @@ struct RunResult {
     std::int64_t cpu_ns = 0;                        // measured by the caller, like wall_ns
     /// The run broke a property that `holds` names, and its settings excuse that. It cannot pass.
     bool is_excused = false;
+    std::string system = {};  // empty: the broker
 
     [[nodiscard]] bool violates(std::string_view property) const;
     /// The names of the symptoms: "short_write_ignored", "R9.vote", "stuck", "LOST_ACKED".

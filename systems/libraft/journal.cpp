@@ -37,24 +37,31 @@ sys::DiskResult<std::vector<std::string>> Journal::recover() {
         .transform([&] { return std::move(records); });
 }
 
-sys::DiskResult<> Journal::append(std::string_view record, sys::Disk::Done done) {
-    std::uint64_t const checksum = next_checksum(checksum_, record);
-    std::string const bytes = (Writer{} << record << checksum).bytes;
-    auto const advance = [this, checksum, size = bytes.size()] {
-        end_ += size;
-        checksum_ = checksum;
-    };
-    if (!done) {
-        return disk_.write(file_, end_, bytes)
-            .and_then([&] { return disk_.sync(file_); })
-            .transform(advance);
-    }
-    return disk_.write(file_, end_, bytes, [=, this](sys::DiskResult<> written) {
+std::string Journal::frame(std::string_view record) const {
+    return (Writer{} << record << next_checksum(checksum_, record)).bytes;
+}
+
+void Journal::advance(std::string_view frame) {
+    end_ += frame.size();
+    checksum_ = Reader{frame.substr(frame.size() - sizeof checksum_)}.number();
+}
+
+sys::DiskResult<> Journal::append(std::string_view record) {
+    std::string const bytes = frame(record);
+    return disk_.write(file_, end_, bytes)
+        .and_then([&] { return disk_.sync(file_); })
+        .transform([&] { advance(bytes); });
+}
+
+void Journal::append(std::string_view record, const sys::Disk::Done& done) {
+    std::string const bytes = frame(record);
+    disk_.write(file_, end_, bytes, [=, this](sys::DiskResult<> written) {
         if (!written) {
             return done(written);
         }
-        std::ignore =
-            disk_.sync(file_, [=](sys::DiskResult<> synced) { done(synced.transform(advance)); });
+        disk_.sync(file_, [=, this](sys::DiskResult<> synced) {
+            done(synced.transform([&] { advance(bytes); }));
+        });
     });
 }
 

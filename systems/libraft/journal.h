@@ -14,11 +14,15 @@ public:
 
     /// Returns the records up to the first torn one. Blocks until they are durable.
     sys::DiskResult<std::vector<std::string>> recover();
-    /// Blocks unless there is a `done`. Only one append may be under way. The next one overwrites a
-    /// record that has failed.
-    sys::DiskResult<> append(std::string_view record, sys::Disk::Done done = {});
+    /// Only one append may be under way. The next one overwrites a record that has failed.
+    sys::DiskResult<> append(std::string_view record);
+    void append(std::string_view record, const sys::Disk::Done& done);
 
 private:
+    [[nodiscard]] std::string frame(std::string_view record) const;
+    /// The frame is durable.
+    void advance(std::string_view frame);
+
     sys::Disk& disk_;
     std::string file_;
     std::uint64_t end_ = 0;

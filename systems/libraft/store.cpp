@@ -68,7 +68,7 @@ void Store::submit(Kind kind, std::string_view arguments, Done done) {
 }
 
 void Store::write_next() {
-    std::ignore = log_.append(queue_.front().record, [this](sys::DiskResult<> result) {
+    log_.append(queue_.front().record, [this](sys::DiskResult<> result) {
         Operation first = std::move(queue_.front());
         queue_.pop_front();
         std::vector<Done> ended = {std::move(first.done)};

@@ -129,7 +129,9 @@ void check_probes(Meaning& m, const std::vector<std::string>& names, const std::
         auto const judged = judge_notes();
         bool const note =
             notes && std::find(judged.begin(), judged.end(), names[i]) != judged.end();
-        if (note || broker::probe_named(names[i]) ||
+        bool const is_event =
+            m.scenario.system != nullptr && std::ranges::contains(events_of_systems(), names[i]);
+        if (note || is_event || broker::probe_named(names[i]) ||
             std::ranges::contains(system_probes(), names[i])) {
             continue;
         }

@@ -80,7 +80,7 @@ std::string new_scenario(const NewScenario& what, const Scenario& from) {
     text +=
         fmt::format(R"("expect": {{"holds": ["no_lost_acks", "recovery_sound", "recovers"], {})"
                     R"("sometimes": ["{}"]}}}})",
-                    deleted_expectation(from), is_broker ? "recovery_truncated_tail" : "node_down");
+                    deleted_expectation(from), is_broker ? "recovery_truncated_tail" : "ack_sent");
     JsonDocument const document = read_json({"", text}, 0, false);
     CHECK(document.root.has_value());
     return lay_out(*document.root);
