@@ -13,6 +13,10 @@ public:
     explicit Log(sys::Machine& machine) : machine_{machine}, vfs_{machine} {
         constexpr std::array modes = {"delete", "truncate", "persist", "wal", "memory"};
         auto const mode = static_cast<std::size_t>(machine.setting("journal_mode"));
+        bool const syncs = machine.setting("syncs_at_start") != 0;
+        if (syncs && !sync_journal()) {
+            machine.exit("it cannot sync its journal");
+        }
         sqlite3_open_v2("log.db", &database_, SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE,
                         vfs_.name());
         execute(std::format(
@@ -24,7 +28,7 @@ public:
             machine.setting("synchronous"), modes.at(mode), machine.setting("wal_autocheckpoint")));
         // The last process may have left a transaction that is visible and not durable. One more
         // commit syncs it. If its sync has failed, only writing it again helps: a checkpoint does.
-        if (machine.setting("syncs_at_start") != 0) {
+        if (syncs) {
             execute(std::format("PRAGMA wal_checkpoint(TRUNCATE); PRAGMA user_version = {}",
                                 machine.random(INT32_MAX)));
         }
@@ -52,6 +56,13 @@ public:
     }
 
 private:
+    /// The last process may have ended its journal without a sync. SQLite would write the next one
+    /// over it, and a power loss could then leave a mix of both that counts as a hot journal.
+    bool sync_journal() {
+        sys::DiskResult<> const synced = machine_.disk().sync("log.db-journal");
+        return synced || synced.error() == sys::DiskError::not_found;
+    }
+
     /// After an error the process exits, because it cannot tell which of its rows are durable.
     bool execute(const std::string& sql, std::vector<sys::Record>* rows = nullptr) {
         auto const add_row = [](void* to, int /*count*/, char** columns, char** /*names*/) {

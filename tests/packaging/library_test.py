@@ -12,6 +12,7 @@ FetchContent_Declare(brokersim GIT_REPOSITORY file://{source} GIT_TAG {commit})
 FetchContent_MakeAvailable(brokersim)
 add_executable(fetching main.cpp)
 target_link_libraries(fetching PRIVATE brokersim::sim)
+brokersim_add_system(own main.cpp)
 """
 FINDING = """cmake_minimum_required(VERSION 4.4)
 project(finding LANGUAGES CXX)
@@ -44,7 +45,7 @@ int main(int, char** words) {
 def test_found_by_a_project(tmp_path):
     """A program that links the installed libraries plays the run that brokersim plays."""
     prefix = install(tmp_path / "prefix")
-    assert not (prefix / "lib").exists(), "libraries only on request"
+    assert not list(prefix.glob("lib/*.a")), "libraries only on request"
     install(prefix, "--component", "development")
     project = tmp_path / "finding"
     project.mkdir()
@@ -67,3 +68,5 @@ def test_fetched_by_a_project(tmp_path):
     cmake("-G", "Ninja", "-B", "build", cwd=tmp_path)
     needs = must("ninja", "-C", "build", "-t", "query", "fetching", cwd=tmp_path).stdout
     assert "libbrokersim_run.a" in needs
+    needs = must("ninja", "-C", "build", "-t", "query", "own", cwd=tmp_path).stdout
+    assert "libbrokersim_own_main.a" in needs

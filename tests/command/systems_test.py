@@ -1,0 +1,63 @@
+"""libraft and SQLite under the simulator."""
+
+import json
+
+import pytest
+
+from environment import ROOT
+from support import campaign, run, summary
+
+SYSTEMS = ROOT / "scenarios/systems"
+KNOWN = ROOT / "systems/libraft/known-findings.json"
+
+
+def sqlite_with(folder, **settings):
+    path = folder / "settings.json"
+    path.write_text(json.dumps({
+        "format": 1, "name": path.stem, "why": "A test.", "extends": "sqlite-swarm",
+        "tuning": {f"sqlite.{name}": value for name, value in settings.items()}}))
+    return path
+
+
+def test_sqlite_keeps_its_rows_with_durable_settings(tmp_path):
+    assert run("run", "sqlite-swarm", "--seeds", 500, "--out", tmp_path).returncode == 0
+
+
+@pytest.mark.parametrize("mode, synchronous", [("delete", "off"), ("wal", "normal")])
+def test_sqlite_loses_rows_with_unsafe_settings(tmp_path, mode, synchronous):
+    scenario = sqlite_with(tmp_path, journal_mode=mode, synchronous=synchronous)
+    done = run("run", scenario, "--seeds", 100, "--out", tmp_path / "out")
+    assert done.returncode == 1
+    assert "LOST_ACKED" in done.stderr
+    assert "synced on" not in done.stderr, "SQLite does not report what it has stored"
+
+
+@pytest.mark.parametrize("path", sorted(SYSTEMS.glob("bugs/*.json")), ids=lambda path: path.stem)
+def test_a_bug_of_a_library_still_shows(tmp_path, path):
+    assert len(path.read_text().splitlines()) <= 25
+    assert run("run", path, "--out", tmp_path).returncode == 0
+
+
+def test_a_night_of_libraft_is_green_only_with_its_known_findings(tmp_path):
+    night = tmp_path / "night"
+    done = campaign(night, "--seeds", 600, "--seed", 1, "--findings-budget", "1ms",
+                    scenarios=("libraft-swarm",))
+    assert done.returncode == 1
+    assert {"R1", "R3", "R7.quorum"} <= {bug["bug"] for bug in summary(night)["bugs"]}
+    assert "of the broker reached" not in (night / "summary.md").read_text()
+    assert run("merge", night, "--known", KNOWN).returncode == 0
+
+
+def test_commands_of_the_broker_refuse_a_system():
+    done = run("enumerate", "sqlite-swarm")
+    assert (done.returncode, "names a system" in done.stderr) == (3, True)
+    assert run("run", "sqlite-swarm", "--plant", "M59a").returncode == 3
+
+
+def test_an_unknown_system_is_one_error(tmp_path):
+    path = tmp_path / "mine.json"
+    path.write_text(json.dumps({"format": 1, "name": "mine", "why": "A test.", "system": "mylog",
+                                "extends": "system-swarm", "tuning": {"mylog.size": 1}}))
+    done = run("scenario", "check", path)
+    assert (done.returncode, (done.stdout + done.stderr).count("error[")) == (3, 1)
+    assert "SCN237" in done.stdout + done.stderr

@@ -1,0 +1,85 @@
+"""The tutorial of docs/how-to/test-your-system.md, against the installed package."""
+
+import re
+
+from environment import ROOT
+from installing import call, cmake, install, must
+
+PAGE = (ROOT / "docs/how-to/test-your-system.md").read_text()
+PROGRAM = "build/tinylog-sim"
+
+
+def blocks(language):
+    return re.findall(rf"^```{language}\n(.*?)^```", PAGE, re.S | re.M)
+
+
+def build(project, source):
+    (project / "tinylog.cpp").write_text(source)
+    cmake("--build", "build", cwd=project)
+
+
+def follow_tutorial(project, home):
+    """Returns the fixed source."""
+    for name, text in re.findall(r"`([\w./-]+)`:\n\n```\w+\n(.*?)^```", PAGE, re.S | re.M):
+        (project / name).parent.mkdir(exist_ok=True)
+        (project / name).write_text(text)
+    find, shrink, replay, confirm = blocks("sh")
+    said = ""
+    for commands in (find, shrink, replay):
+        done = call("bash", "-c", commands, cwd=project, HOME=str(home))
+        assert done.returncode in (0, 1), done.stderr
+        said += done.stdout + done.stderr
+    shown = re.findall(r"\n\n```\n *(.*)\n```", PAGE)
+    assert len(shown) == 2
+    for line in shown:
+        assert re.search(re.sub(r"\d+", r"\\d+", re.escape(line)), said), line
+    shrunk, = project.glob("runs/last/*/*/shrunk.json")
+    assert len(shrunk.read_text().splitlines()) <= 25
+
+    change = blocks("diff")[0].splitlines(keepends=True)
+    old, new = ("".join(line[1:] for line in change if line[0] == sign) for sign in "-+")
+    source = (project / "tinylog.cpp").read_text().replace(old, new)
+    (project / "tinylog.cpp").write_text(source)
+    must("bash", "-ec", confirm, cwd=project)
+    return source
+
+
+def test_tutorial(tmp_path):
+    install(tmp_path / ".local")
+    install(tmp_path / ".local", "--component", "development")
+    project = tmp_path / "tinylog"
+    project.mkdir()
+    source = follow_tutorial(project, tmp_path)
+    must(PROGRAM, "scenario", "new", "mine", cwd=project)
+    must(PROGRAM, "run", "mine", "--seeds", 5, cwd=project)
+
+    # The same system, with further mistakes that a setting turns on.
+    build(project, source.replace("    void heartbeat() {\n", """    void heartbeat() {
+        static int beats = 0;
+        if (machine_.setting("has_global") != 0) {
+            machine_.send(2, std::format("0 {}", ++beats));
+        }
+        if (machine_.setting("throws") != 0) {
+            log_.at(1000000).clear();
+        }
+""").replace(".describe =", '.settings = {{"has_global"}, {"throws"}}, .describe ='))
+
+    def scenario(setting):
+        path = project / f"with-{setting.replace('_', '-')}.json"
+        path.write_text(f"""{{"format": 1, "name": "{path.stem}", "why": "A test.",
+            "extends": "tinylog-swarm", "tuning": {{"tinylog.{setting}": 1}}}}""")
+        return path
+
+    said = must(PROGRAM, "run", scenario("has_global"), "--seeds", 3, cwd=project, code=4).stderr
+    assert re.search(r"NONDETERMINISM at event \d+.*n1", said)
+    assert "static variable" in said
+    must(PROGRAM, "campaign", scenario("has_global"), "--seeds", 20, cwd=project, code=4)
+
+    said = must(PROGRAM, "run", scenario("throws"), "--seeds", 1, "--out", "thrown", cwd=project,
+                code=1).stderr
+    assert re.search(r"n1 throws std::out_of_range.*\n +in .*heartbeat.* at .*tinylog.cpp:\d+", said)
+    bundle, = project.glob("thrown/*/*/")
+    for command in ("explain", "report"):
+        assert call(PROGRAM, command, bundle, cwd=project).returncode in (0, 1)
+    must(PROGRAM, "regress", "--pin", bundle, cwd=project)
+    must(PROGRAM, "regress", cwd=project, code=1)
