@@ -33,7 +33,8 @@ add_dependencies(installable ${installed} ${modules} brokersim_described)
 configure_file(install_steps.cmake.in install_steps.cmake @ONLY)
 set(steps ${CMAKE_CURRENT_BINARY_DIR}/install_steps.cmake)
 install(SCRIPT ${steps} ALL_COMPONENTS)
-set(build_installable "brokersim_build_first(installable \"${programs};${module_files};${described}\")")
+set(build_installable
+    "brokersim_build_first(installable \"${programs};${module_files};${described}\")")
 install(CODE "${build_installable}")
 
 install(TARGETS ${installed} DESTINATION bin)

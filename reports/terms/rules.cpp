@@ -14,9 +14,8 @@ constexpr RuleRow rows[] = {
     {"CHECK", "The system under test failed an assertion or a rule of its own, or crashed."},
     {"I-02", "A process acknowledged batches and never completed an append."},
     {"NONDETERMINISM",
-     "One seed gave two runs. Look at that step of the node, and its previous one, for a global or "
-     "static variable; a real clock, random number, file or thread; unset memory; or an order by "
-     "address."},
+     "One seed gave two runs. Look for a global or static variable; a real clock, random number, "
+     "file or thread; unset memory; or an order by address."},
     {"CRASH", "A worker process died."},
     {"HANG", "A worker process did not end."},
 

@@ -6,7 +6,7 @@
 
 namespace brokersim {
 
-/// A system has one log, which nobody creates or deletes.
+/// A system has one log, which no fault creates or deletes.
 class SystemAdmin final : public TopicControl {
 public:
     SystemAdmin(const SystemContext& run, SystemNodes& nodes) : run_{run}, nodes_{nodes} {}

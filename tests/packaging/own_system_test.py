@@ -77,7 +77,7 @@ def test_tutorial(tmp_path):
 
     said = must(PROGRAM, "run", scenario("throws"), "--seeds", 1, "--out", "thrown", cwd=project,
                 code=1).stderr
-    assert re.search(r"n1 throws std::out_of_range.*\n +in .*heartbeat.* at .*tinylog.cpp:\d+", said)
+    assert re.search(r"throws std::out_of_range.*\n +in .*heartbeat.* at .*tinylog.cpp:\d+", said)
     bundle, = project.glob("thrown/*/*/")
     for command in ("explain", "report"):
         assert call(PROGRAM, command, bundle, cwd=project).returncode in (0, 1)

@@ -106,7 +106,8 @@ TEST_CASE("a datagram waits for a process whose start is late", "[kernel]") {
     };
     toy::Run const run{{.on_start = chatter, .on_datagram = [&](sys::Machine&) { ++received; }},
                        R"("cluster": {"brokers": 2}, "faults": {"script": [
-        {"id": "late", "at": "0s", "do": "late_timer", "target": "n1", "for": "900ms", "args": {"by": "50ms"}},
+        {"id": "late", "at": "0s", "do": "late_timer", "target": "n1", "for": "900ms",
+         "args": {"by": "50ms"}},
         {"id": "crash", "at": "100ms", "do": "crash", "target": "n1", "for": "10ms"}]},)"};
     CHECK(run.violation().empty());
     CHECK(received > 1000);
