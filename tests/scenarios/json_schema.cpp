@@ -91,7 +91,7 @@ private:
             return value_.is(Kind::list) ? list(name, rule) : "";
         }
         if (name == "properties" || name == "required" || name == "additionalProperties" ||
-            name == "minProperties") {
+            name == "minProperties" || name == "patternProperties") {
             return value_.is(Kind::object) ? object(name, rule) : "";
         }
         throw std::runtime_error{"unknown keyword " + name};
@@ -196,9 +196,12 @@ private:
             const JsonMember* const own =
                 known == nullptr ? nullptr : known->value.find(member.key);
             std::string wrong;
+            const JsonMember* const patterned = pattern_for(member.key);
             if (name == "properties" && own != nullptr) {
                 wrong = below(own->value, member.value, member.key);
-            } else if (name == "additionalProperties" && own == nullptr) {
+            } else if (name == "patternProperties" && patterned != nullptr) {
+                wrong = below(patterned->value, member.value, member.key);
+            } else if (name == "additionalProperties" && own == nullptr && patterned == nullptr) {
                 wrong = rule.is(Kind::boolean) ? wrong_if(!rule.boolean, name + " " + member.key)
                                                : below(rule, member.value, member.key);
             }
@@ -207,6 +210,18 @@ private:
             }
         }
         return "";
+    }
+
+    /// The first member of "patternProperties" that matches the key; nullptr if none does.
+    [[nodiscard]] const JsonMember* pattern_for(const std::string& key) const {
+        if (const JsonMember* const patterns = schema_.find("patternProperties")) {
+            for (const JsonMember& pattern : patterns->value.members) {
+                if (std::regex_search(key, compiled(pattern.key))) {
+                    return &pattern;
+                }
+            }
+        }
+        return nullptr;
     }
 
     const JsonValue& root_;
