@@ -165,7 +165,7 @@ std::string exception_text() {
     std::unique_ptr<char, decltype(&std::free)> const type{
         abi::__cxa_demangle(abi::__cxa_current_exception_type()->name(), nullptr, nullptr, nullptr),
         &std::free};
-    std::string const text = fmt::format("throws {}", type ? type.get() : "an exception");
+    std::string text = fmt::format("throws {}", type ? type.get() : "an exception");
     try {
         throw;
     } catch (const std::exception& error) {

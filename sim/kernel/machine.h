@@ -95,7 +95,7 @@ struct Machine {
                 {spec.seed, "disk.boot", number},
                 {spec.seed, "timers.late", number},
                 {spec.seed, "crash.step", number}} {}
-    Machine(Machine&&) = default;
+    Machine(Machine&&) = default;  // NOLINT(performance-noexcept-move-constructor): a deque
     virtual ~Machine() = default;
 
     std::uint32_t number;  // 1-based
