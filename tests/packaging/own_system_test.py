@@ -73,7 +73,8 @@ def test_tutorial(tmp_path):
     said = must(PROGRAM, "run", scenario("has_global"), "--seeds", 3, cwd=project, code=4).stderr
     assert re.search(r"NONDETERMINISM at event \d+.*n1", said)
     assert "static variable" in said
-    must(PROGRAM, "campaign", scenario("has_global"), "--seeds", 20, cwd=project, code=4)
+    night = must(PROGRAM, "campaign", scenario("has_global"), "--seeds", 20, cwd=project, code=1)
+    assert "bug NONDETERMINISM" in night.stdout + night.stderr
 
     said = must(PROGRAM, "run", scenario("throws"), "--seeds", 1, "--out", "thrown", cwd=project,
                 code=1).stderr
