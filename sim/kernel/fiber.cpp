@@ -22,6 +22,16 @@
 #include <vector>
 
 namespace brokersim {
+
+// backtrace_create_state() and backtrace_pcinfo() of the libbacktrace behind <stacktrace>.
+using OnError = void (*)(void* data, const char* message, int error);
+using OnPlace = int (*)(void* data, std::uintptr_t address, const char* file, int line,
+                        const char* function);
+void* open_symbols(const char* program, int is_threaded, OnError on_error,
+                   void* data) asm("__glibcxx_backtrace_create_state");
+int visit_places(void* symbols, std::uintptr_t address, OnPlace on_place, OnError on_error,
+                 void* data) asm("__glibcxx_backtrace_pcinfo");
+
 namespace {
 
 constexpr std::size_t stack_bytes = 8U << 20U;  // as for a thread; only used pages cost memory
@@ -105,35 +115,70 @@ std::string short_name(std::string function, std::string_view file) {
                : function;
 }
 
-Frame frame_of(const std::stacktrace_entry& entry) {
+std::string demangled(const char* name) {
+    std::unique_ptr<char, decltype(&std::free)> const plain{
+        std::string_view{name}.starts_with("_Z")
+            ? abi::__cxa_demangle(name, nullptr, nullptr, nullptr)
+            : nullptr,
+        &std::free};
+    return plain ? plain.get() : name;
+}
+
+struct Place {
+    std::string function;
+    std::string file = {};
+    int line = 0;
+};
+
+/// The functions at an address, innermost first. std::stacktrace_entry names only the innermost,
+/// which often is one of the standard library that was inlined into the function that matters.
+std::vector<Place> places_of(const std::stacktrace_entry& entry) {
+    constexpr OnError ignore = [](void*, const char*, int) {};
+    static void* const symbols = open_symbols(nullptr, 1, ignore, nullptr);
+    std::vector<Place> places;
+    visit_places(
+        symbols, entry.native_handle(),
+        [](void* to, std::uintptr_t, const char* file, int line, const char* function) {
+            if (file != nullptr && function != nullptr) {
+                static_cast<std::vector<Place>*>(to)->push_back({demangled(function), file, line});
+            }
+            return 0;
+        },
+        ignore, &places);
+    return places.empty() ? std::vector<Place>{{entry.description()}} : places;
+}
+
+Frame frame_of(std::uintptr_t address, const Place& place) {
     Dl_info object{};
-    if (dladdr(std::bit_cast<void*>(entry.native_handle()), &object) == 0) {
+    if (dladdr(std::bit_cast<void*>(address), &object) == 0) {
         return {"?"};
     }
     std::string_view library = object.dli_fname;
     library.remove_prefix(library.rfind('/') + 1);
-    std::string const function = entry.description();
-    std::string const file = entry.source_file();
+    const auto& [function, file, line] = place;
     bool const is_runtime = library.starts_with("libc.so") || library.starts_with("libstdc++") ||
                             library.starts_with("libgcc") || file.contains("/include/c++/") ||
                             file.contains("sim/kernel/") || function.starts_with("brokersim::") ||
                             function.starts_with("std::") || function.starts_with("__");
     if (function.empty()) {
-        std::uintptr_t const offset =
-            entry.native_handle() - std::bit_cast<std::uintptr_t>(object.dli_fbase);
+        std::uintptr_t const offset = address - std::bit_cast<std::uintptr_t>(object.dli_fbase);
         return {fmt::format("{}+{:#x}", library, offset),
                 fmt::format("{}_{:x}", library.substr(0, library.find_first_of(".-")), offset),
                 !is_runtime};
     }
-    return {
-        file.empty() ? function : fmt::format("{} at {}:{}", function, file, entry.source_line()),
-        short_name(function, file), !is_runtime};
+    return {file.empty() ? function : fmt::format("{} at {}:{}", function, file, line),
+            short_name(function, file), !is_runtime};
 }
 
 void add_backtrace(Mishap& mishap) {
     std::size_t repetitions = 0;
+    std::vector<Frame> frames;
     for (const std::stacktrace_entry& entry : *state.backtrace) {
-        Frame const frame = frame_of(entry);
+        for (const Place& place : places_of(entry)) {
+            frames.push_back(frame_of(entry.native_handle(), place));
+        }
+    }
+    for (const Frame& frame : frames) {
         // An endless loop is interrupted in any of its functions.
         if (frame.is_foreign && mishap.backtrace.empty() && mishap.kind != "endless_loop") {
             mishap.function = frame.name;
