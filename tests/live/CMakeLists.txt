@@ -12,4 +12,6 @@ if(BROKERSIM_PLANTS)  # groups_test.py plants this bug in both worlds
     set(planted brokersim-coordinator-forgets-offsets brokerd-coordinator-forgets-offsets)
 endif()
 # These tests mostly wait, so they start early: the processors would idle if one came last.
-brokersim_pytest(SECOND_TIER COST 20 TARGETS brokersim live mock_cluster slow_connect ${planted})
+# The release that the upgrade tests build needs libexpected-dev.
+brokersim_pytest(SECOND_TIER COST 20 TARGETS brokersim live mock_cluster slow_connect ${planted}
+    PACKAGES libexpected-dev)

@@ -145,7 +145,7 @@ def test_a_pin_leaves_the_library_alone(brokersim, prefix, there):
                     reason="the planted bug is not built")
 def test_planted_bugs_on_request(tmp_path, there):
     prefix = install(tmp_path / "with planted")
-    assert not (prefix / "lib").exists()
+    assert not (prefix / "lib/brokersim" / f"brokersim-{BUG}").exists()
     install(prefix, "--component", "planted")
     program = prefix / "bin/brokersim"
     done = must(program, "run", INCIDENT, "--seed", 1, cwd=there)
