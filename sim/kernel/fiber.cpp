@@ -145,7 +145,10 @@ std::vector<Place> places_of(const std::stacktrace_entry& entry) {
             return 0;
         },
         ignore, &places);
-    return places.empty() ? std::vector<Place>{{entry.description()}} : places;
+    if (places.empty()) {
+        places.emplace_back().function = entry.description();
+    }
+    return places;
 }
 
 Frame frame_of(std::uintptr_t address, const Place& place) {
