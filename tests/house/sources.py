@@ -6,7 +6,7 @@ import re
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 FOLDERS = ("broker_core", "docs", "faults", "files", "packaging", "reports", "scenarios", "sim",
-           "tests")
+           "systems", "tests")
 LINE_COLUMNS_MAX = 100
 # What earlier releases wrote: it stays as it is.
 RELEASED = re.compile(r"/tests/released/[0-9a-f]{7}/")
