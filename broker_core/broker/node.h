@@ -17,10 +17,10 @@
 #include "broker_core/broker/replica.h"
 #include "broker_core/broker/replica_set.h"
 #include "broker_core/broker/topics.h"
-#include "broker_core/env/disk.h"
 #include "broker_core/env/event.h"
-#include "broker_core/env/instant.h"
-#include "broker_core/env/network.h"
+#include "sim/contract/disk.h"
+#include "sim/contract/instant.h"
+#include "sim/contract/network.h"
 // Hosts compose requests with these, and may rely on this header for them.
 #include "broker_core/protocol/fetch.h"
 #include "broker_core/protocol/frame.h"

@@ -1,12 +1,12 @@
-// SocketNetwork: implements env/network.h on TCP, with one port for clients and peers, or one for
-// each.
+// SocketNetwork: implements contract/network.h on TCP, with one port for clients and peers, or one
+// for each.
 //
 // A broker that connects first identifies itself, with bytes that cannot start a Kafka frame. So a
 // broker that is not able to answer clients yet, but needs its peers to become so, turns clients
 // away although both use one port: they try another broker at once, instead of waiting here. Each
 // pair of brokers uses one connection per direction. It is opened at the start, and reopened
 // after a pause when it broke or the peer acknowledged nothing for seconds; datagrams in it are
-// then lost, as env/network.h permits.
+// then lost, as contract/network.h permits.
 //
 // All work happens in wait(), which sends bytes and looks for new ones, and next(), which receives
 // them as frames. So the owner of the event loop decides where it blocks, and no call from a node
@@ -15,13 +15,13 @@
 
 #include "broker_core/broker/node.h"
 #include "broker_core/env/event.h"
-#include "broker_core/env/network.h"
 #include "broker_core/posix/connection_memory.h"
 #include "broker_core/posix/frame_reader.h"
 #include "broker_core/posix/host_lookup.h"
 #include "broker_core/posix/listener.h"
 #include "broker_core/posix/poller.h"
 #include "broker_core/posix/stream.h"
+#include "sim/contract/network.h"
 
 #include <chrono>
 #include <functional>

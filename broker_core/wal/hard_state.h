@@ -16,8 +16,8 @@
 #include "broker_core/base/hard_state.h"
 #include "broker_core/base/probes.h"
 #include "broker_core/base/sealed.h"
-#include "broker_core/env/disk.h"
 #include "broker_core/wal/frame.h"
+#include "sim/contract/disk.h"
 
 #include <cstdint>
 #include <optional>

@@ -1,8 +1,8 @@
 // DiskState: the durable, unsynced and in-flight operations of a disk at one crash point.
 //
-// The rules are those of env/disk.h and the simulated disk: a sync covers what had completed when
-// it was submitted, and names become durable with a sync of the directory. Unchanged contents are
-// spans, so that thousands of states share the same bytes.
+// The rules are those of contract/disk.h and the simulated disk: a sync covers what had completed
+// when it was submitted, and names become durable with a sync of the directory. Unchanged contents
+// are spans, so that thousands of states share the same bytes.
 #pragma once
 
 #include "sim/devices/virtual_disk.h"

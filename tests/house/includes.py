@@ -5,20 +5,22 @@ import re
 from sources import ROOT, files
 
 CORE = "broker_core/"
+CONTRACT = "sim/contract"
 LOGIC = {"base", "env", "wal", "raft", "partition", "protocol", "groups", "broker", "server"}
 # Folder of the including file -> folders it may include from, itself aside.
 ALLOWED = {
     "broker_core/base": set(),
-    "broker_core/env": {"broker_core/base"},
-    "broker_core/wal": {"broker_core/base", "broker_core/env"},
+    CONTRACT: {"broker_core/base"},
+    "broker_core/env": {"broker_core/base", CONTRACT},
+    "broker_core/wal": {"broker_core/base", CONTRACT},
     "broker_core/raft": {"broker_core/base"},
     "broker_core/partition": {"broker_core/base"},
     "broker_core/protocol": {"broker_core/base"},
     "broker_core/groups": {"broker_core/base", "broker_core/partition", "broker_core/protocol"},
-    "broker_core/broker": {CORE + name for name in LOGIC - {"broker", "server"}},
-    "broker_core/server": {CORE + name for name in LOGIC - {"server"}},
+    "broker_core/broker": {CORE + name for name in LOGIC - {"broker", "server"}} | {CONTRACT},
+    "broker_core/server": {CORE + name for name in LOGIC - {"server"}} | {CONTRACT},
     # No seed runs this folder, so it must not touch logs or votes.
-    "broker_core/posix": {CORE + name for name in LOGIC - {"wal", "raft"}},
+    "broker_core/posix": {CORE + name for name in LOGIC - {"wal", "raft"}} | {CONTRACT},
     "faults": {"broker_core/base"},
     "files": set(),
     }
@@ -85,7 +87,7 @@ ALLOWED["scenarios/src/format"].add("reports/terms")
 allow("sim/", ROOMS, set(ALLOWED) - {"broker_core/posix"})
 # The kernel must serve any system, so it knows nothing of Raft, the WAL or Kafka.
 allow("sim/", {room: ROOMS[room] for room in KERNEL},
-      {"broker_core/base", "broker_core/env", "faults", "systems", "scenarios/src/format",
+      {"broker_core/base", CONTRACT, "faults", "systems", "scenarios/src/format",
        "reports/terms", "reports/history", "reports/diagnosis"})
 ALLOWED["sim/live"].add("broker_core/posix")  # it starts and watches real processes
 
@@ -99,13 +101,14 @@ GLOBBED = ("tests/sim/oracle/",)
 # Headers that programs outside include by these names. They forward to where the code is now, and
 # nothing in the project but the test of them uses them.
 FORWARDING = {
+    "broker_core/env/disk.h", "broker_core/env/instant.h", "broker_core/env/network.h",
     "reports/check.h", "reports/finding.h", "reports/history.h", "reports/judge.h",
     "scenarios/parser.h", "scenarios/writer.h", "sim/harness/temporary_file.h",
     "sim/observer.h", "sim/run.h", "sim/trace.h", "sim/world.h"}
 FORWARDING_TEST = "tests/sim/run/released_headers_test.cpp"
 
 # A scenario describes its topics with the type that the broker takes: plain data over base/ids.h.
-# The simulated disk shares its reserve of space with the real one; that class needs only env/.
+# The simulated disk shares its reserve of space with the real one, which needs only the contract.
 ALLOWED_FILES = {("scenarios/src/format", "broker_core/broker/topics.h"),
                  ("sim/devices", "broker_core/server/space_reserve.h")}
 

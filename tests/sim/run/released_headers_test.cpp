@@ -1,4 +1,7 @@
 // Programs outside include these headers by these names; each stands alone.
+#include "broker_core/env/disk.h"
+#include "broker_core/env/instant.h"
+#include "broker_core/env/network.h"
 #include "reports/check.h"
 #include "reports/finding.h"
 #include "reports/history.h"

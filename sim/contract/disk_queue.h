@@ -1,7 +1,7 @@
 // DiskQueue: lets a broker wait for its disk. Only a start does, before anything depends on it.
 #pragma once
 
-#include "broker_core/env/disk.h"
+#include "sim/contract/disk.h"
 
 #include <cstddef>
 

@@ -1,7 +1,7 @@
 // ReserveFile: a file without content, which holds space of a broker's file system.
 #pragma once
 
-#include "broker_core/env/disk.h"
+#include "sim/contract/disk.h"
 
 #include <cstdint>
 #include <optional>
