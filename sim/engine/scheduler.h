@@ -38,7 +38,7 @@ enum class WorkKind : std::uint8_t {
     backlog,        // target: host: its step is over, it can take the next event
     fault_fire,     // target: element
     fault_end,      // target: element
-    phase,          // target 0: payload is a phase; else a step of the workload
+    phase,          // target 0: the phase may change; else a step of the workload
 };
 inline constexpr std::size_t work_kinds = static_cast<std::size_t>(WorkKind::phase) + 1;
 

@@ -61,7 +61,8 @@ void Machines::schedule_backlog(Machine& host, Time at) const {
     }
 }
 
-void Machines::on_backlog(Machine& host) {
+void Machines::on_backlog(std::uint32_t index) {
+    Machine& host = *machines_[index];
     Inbox& inbox = host.inbox;
     std::optional<Time>& backlog_at = host.running.backlog_at;
     if (!backlog_at || run_.now() < *backlog_at) {
@@ -88,7 +89,8 @@ void Machines::on_backlog(Machine& host) {
     }
 }
 
-void Machines::on_resume(Machine& host) {
+void Machines::on_resume(std::uint32_t index) {
+    Machine& host = *machines_[index];
     if (host.inbox.pauses.any() && run_.now() >= host.inbox.pauses.until()) {
         resume(host);
     }

@@ -63,9 +63,9 @@ public:
         return !is_free && waits_for_cpu(host, work);
     }
     /// Handles the next event of the backlog, now that the host's CPU is free.
-    void on_backlog(Machine& host);
+    void on_backlog(std::uint32_t host);
     /// Resumes the host if its last pause has expired.
-    void on_resume(Machine& host);
+    void on_resume(std::uint32_t host);
     /// Ends all pauses, and handles the deferred events at once, in order of arrival. Each event's
     /// handler checks whether the process still exists.
     void resume(Machine& host);

@@ -1,11 +1,8 @@
-// The event loop of a run, and the changes between its phases.
+// Routes the events of brokers and clients, and checks the cluster when a phase changes.
 #include "sim/world/world.h"
 
-#include "broker_core/base/check.h"
 #include "broker_core/base/hash.h"
-#include "sim/engine/check_tripped.h"
 #include "sim/engine/observer.h"
-#include "sim/engine/work_text.h"
 #include "sim/world/accounting.h"
 #include "sim/world/disk_drain.h"
 #include "sim/world/memory_rule.h"
@@ -13,25 +10,12 @@
 #include "sim/world/space_rule.h"
 #include "sim/world/usual_events.h"
 
-#include <algorithm>
-#include <array>
-
 namespace brokersim {
 namespace {
 
 constexpr Duration look_every{25'000'000};  // while settling and draining
 // The number of events between two checks for a livelock.
 constexpr std::uint64_t livelock_check_every = 1U << 17U;
-constexpr std::uint64_t spill_check_every = 32;  // events
-
-/// occasion_of() as a table by WorkKind. A switch would cost each event a mispredicted branch.
-constexpr auto occasions = [] {
-    std::array<const char*, work_kinds> all{};
-    for (std::size_t kind = 0; kind < all.size(); ++kind) {
-        all[kind] = occasion_of(static_cast<WorkKind>(kind));
-    }
-    return all;
-}();
 
 /// The disks that the cluster is formed with.
 std::vector<broker::DiskUuid> disks_of(const RunConfig& config) {
@@ -46,16 +30,10 @@ std::vector<broker::DiskUuid> disks_of(const RunConfig& config) {
 
 World::World(const RunConfig& config, const Checks& checks, Trace& trace,
              const Intervention& intervention)
-    : config_{config},
+    : EventLoop{config, clients_of(config), trace, intervention.branch, intervention.watch},
       topics_{config.topics, config.brokers, disks_of(config), config.movable},
-      trace_{trace},
-      switches_{config.reseeds, intervention.branch},
-      watch_{intervention.watch},
-      scheduler_{config.seed},
-      network_{config.seed,    config.brokers,        clients_of(config),
-               config.latency, config.client_latency, scheduler_},
       recorder_{config.run_id, topics_, clients_of(config)},
-      setting_{{config_, phase_, trace_, scheduler_, network_}, topics_, recorder_},
+      setting_{context(), topics_, recorder_},
       parts_{setting_, checks, *this},
       power_cuts_{setting_,         parts_.checks,          parts_.cluster,
                   parts_.processes, intervention.power_cut, intervention.disk_events},
@@ -66,115 +44,46 @@ World::World(const RunConfig& config, const Checks& checks, Trace& trace,
     if (std::optional<Duration> const retention = shortest_offsets_retention(config_)) {
         recorder_.history().config.offsets_retention_ms = retention->nanoseconds() / 1'000'000;
     }
-    if (config_.queue_capacity > 0) {
-        network_.datagrams().limit_queues(config_.queue_capacity);
-    }
 }
 
 // ---------------------------------------------------------------------------------------------
-// The loop
+// Events
 
-void World::run() {
-    TripOnCheck const installed;
-    begin();
-    while (phase_ != Phase::done) {
-        if (watch_ != nullptr) {
-            const Violations& violations = parts_.checks.violations();
-            if (!violations.empty() && violations.list().front().event == scheduler_.events()) {
-                watch_->on_first_violation(violations.list().front().id);
-            }
-            ended_by_watch_ = watch_->ends_run();
-        }
-        bool const is_check_due = scheduler_.events() >= next_check_;
-        if (scheduler_.empty() || ended_by_watch_ || (is_check_due && has_too_many_events())) {
-            cut_off_ = !scheduler_.empty() && cluster_events() <= expected_events();
-            hung_ = !cut_off_;
-            finish();
-            break;
-        }
-        if (is_check_due) {
-            spill_and_branch();
-        }
-        next_event();
-        if (!parts_.processes.start_failure().empty() && phase_ != Phase::done) {
-            finish();
-        }
-    }
-    if (watch_ != nullptr) {
-        watch_->on_end();
-    }
-    trace_.finish();
-}
-
-void World::begin() {
+World::Driven World::begin() {
     if (trace_.observer() != nullptr) {
         trace_.observer()->begin(topics_, parts_.checks.truth());
     }
-    for (const NodeStart& start : config_.starts) {
-        scheduler_.push(Time{} + start.at, Work{WorkKind::node_start, start.broker - 1, 0, 0});
-    }
-    schedule(Phase::run, config_.warm_up);
     parts_.clients.begin();
+    return {parts_.checks.violations(), parts_.machines, parts_.faults, parts_.workload};
 }
 
 std::uint64_t World::expected_events() const {
     return usual_events(setting_, parts_.cluster.hosts(), parts_.workload.turns());
 }
 
-bool World::has_too_many_events() const {
-    return scheduler_.events() >= config_.max_events ||
-           (scheduler_.events() % livelock_check_every == 0 &&
-            is_livelocked(cluster_events(), expected_events()));
+bool World::makes_progress() {
+    spiller_.spill_if_due();
+    return scheduler_.events() % livelock_check_every != 0 ||
+           !is_livelocked(cluster_events(), expected_events());
 }
 
-void World::reseed(std::uint64_t seed) {
-    scheduler_.reseed_ties(seed);
-    network_.reseed_latencies(seed);
-}
-
-void World::spill_and_branch() {
-    std::uint64_t const events = scheduler_.events();
-    if (events % spill_check_every == 0) {
-        spiller_.spill_if_due();
-        while (std::optional<std::uint64_t> const seed = switches_.take_reseed(scheduler_.now())) {
-            reseed(*seed);
-        }
+void World::before_event() {
+    if (metrics_.due(scheduler_.now())) {
+        metrics_.add(scheduler_.now(), metrics_of(parts_.cluster.hosts()));
     }
-    if (std::optional<Branch> const branch = switches_.take_branch(events)) {
-        reseed(branch->seed);
-        parts_.faults.withdraw_random(branch->withdrawn);
-    }
-    static_assert(livelock_check_every % spill_check_every == 0);
-    next_check_ = std::min({events - events % spill_check_every + spill_check_every,
-                            config_.max_events, switches_.branch_event()});
-}
-
-[[gnu::always_inline]] inline void World::next_event() {
-    Work const work = scheduler_.pop();
-    Time const now = scheduler_.now();
-    trace_.event(scheduler_.events(), now,
-                 (static_cast<std::uint64_t>(work.kind) << 56U) |
-                     (static_cast<std::uint64_t>(work.target) << 32U) | work.incarnation);
-    parts_.checks.violations().at(scheduler_.events(), now,
-                                  occasions[static_cast<std::size_t>(work.kind)]);
-    if (watch_ != nullptr) {
-        watch_->on_event(scheduler_.events(), now, work);
-    }
-    if (trace_.observer() != nullptr) {
-        trace_.observer()->on_event(scheduler_.events(), now, work);
-    }
-    if (metrics_.due(now)) {
-        metrics_.add(now, metrics_of(parts_.cluster.hosts()));
-    }
-    if (parts_.checks.enabled() && phase_ == Phase::run && parts_.progress.due()) {
+    if (parts_.checks.enabled() && phase() == Phase::run && parts_.progress.due()) {
         parts_.progress.look();
     }
-    parts_.machines.count(work);
-    handle(work);
-    power_cuts_.after_event();
 }
 
-void World::handle(const Work& work) {
+void World::after_event() {
+    power_cuts_.after_event();
+    if (!parts_.processes.start_failure().empty()) {
+        end(End::complete);
+    }
+}
+
+void World::deliver(const Work& work) {
     switch (work.kind) {
         case WorkKind::node_start:
             parts_.processes.start(work.target);
@@ -214,85 +123,28 @@ void World::handle(const Work& work) {
             parts_.clients.on_timer(work.target);
             break;
         case WorkKind::resume:
-            parts_.machines.on_resume(parts_.cluster[work.target]);
-            break;
         case WorkKind::backlog:
-            parts_.machines.on_backlog(parts_.cluster[work.target]);
-            break;
         case WorkKind::fault_fire:
-            ++harness_events_;
-            parts_.faults.on_fire(work.target);
-            break;
         case WorkKind::fault_end:
-            ++harness_events_;
-            parts_.faults.on_end(work.target);
-            break;
         case WorkKind::phase:
-            on_phase_event(work);
-            break;
-    }
-    if (network_.links().has_effective()) {
-        for (std::uint32_t const element : network_.links().take_effective()) {
-            parts_.faults.mark_effective(element);
-        }
+            break;  // the loop handles these
     }
 }
 
 // ---------------------------------------------------------------------------------------------
 // Phases
 
-void World::enter(Phase phase, std::string_view name) {
-    phase_ = phase;
-    trace_.line([&] { return "-- " + std::string{name}; });
-    if (trace_.observer() != nullptr) {
-        trace_.observer()->on_phase(name);
+std::optional<Duration> World::advance() {
+    if (phase() == Phase::settle && parts_.settlement.check()) {
+        begin_drain();
+        begin_final_read();
     }
+    bool const is_over = phase() == Phase::drain &&
+                         (parts_.clients.drain().complete() || scheduler_.now() >= drain_deadline_);
+    return is_over ? std::nullopt : std::optional{look_every};
 }
 
-void World::schedule(Phase phase, Duration after) {
-    scheduler_.push(scheduler_.now() + after,
-                    Work{WorkKind::phase, 0, 0, static_cast<std::uint32_t>(phase)});
-}
-
-void World::look_again() {
-    ++harness_events_;
-    schedule(phase_, look_every);
-}
-
-void World::on_phase_event(const Work& work) {
-    if (work.target == Workload::step_begins) {
-        parts_.workload.start_step(work.payload);
-        return;
-    }
-    if (work.target == Workload::step_produces) {
-        parts_.workload.produce_next(work.payload);
-        return;
-    }
-    auto const next = static_cast<Phase>(work.payload);
-    if (next == Phase::run) {
-        begin_run();
-        return;
-    }
-    if (phase_ == Phase::run) {
-        heal();
-    }
-    CHECK(phase_ == next);
-    if (phase_ == Phase::settle) {
-        if (parts_.settlement.check()) {
-            begin_drain();
-        } else {
-            look_again();
-        }
-    } else if (phase_ == Phase::drain) {
-        if (parts_.clients.drain().complete() || scheduler_.now() >= drain_deadline_) {
-            finish();
-        } else {
-            look_again();
-        }
-    }
-}
-
-void World::begin_run() {
+void World::end_warm_up() {
     for (const Host& host : parts_.cluster.hosts()) {
         if (host.up()) {
             // Consume the probe hits of the warm-up. No trigger is active yet, so they fire
@@ -300,14 +152,9 @@ void World::begin_run() {
             parts_.announcements.poll_probes(host);
         }
     }
-    enter(Phase::run, "run");
-    schedule(Phase::settle, config_.virtual_time);
-    parts_.faults.begin(scheduler_.now());
-    parts_.workload.begin();
 }
 
 void World::heal() {
-    enter(Phase::settle, "heal");
     parts_.lives.notify_deletions();
     if (config_.heal == HealMode::core) {
         parts_.core.choose();
@@ -336,8 +183,7 @@ void World::for_each_replica(Visit visit) {
     }
 }
 
-void World::begin_drain() {
-    enter(Phase::drain, "drain");
+void World::begin_final_read() {
     if (!parts_.settlement.stuck() && !parts_.core.chosen()) {
         parts_.clients.set_calm_since(scheduler_.now());
     }
@@ -372,7 +218,6 @@ void World::begin_drain() {
     drain_deadline_ = scheduler_.now() + harness_timeout(setting_) * 30 +
                       round * static_cast<std::int64_t>(batches);
     drain.begin();
-    on_phase_event(Work{WorkKind::phase, 0, 0, static_cast<std::uint32_t>(Phase::drain)});
 }
 
 void World::check_leaks() {
@@ -386,9 +231,11 @@ void World::check_leaks() {
     }
 }
 
-void World::finish() {
-    bool const reached_drain = phase_ == Phase::drain;
-    phase_ = Phase::done;
+void World::finish(End how, Phase reached) {
+    ended_by_watch_ = how == End::by_watch;
+    cut_off_ = how != End::complete && !scheduler_.empty() && cluster_events() <= expected_events();
+    hung_ = how != End::complete && !cut_off_;
+    bool const reached_drain = reached == Phase::drain;
     parts_.clients.set_calm_since(std::nullopt);
     parts_.clients.stop();
     for (const broker::PartitionInfo& info : topics_.partitions()) {
@@ -413,7 +260,6 @@ void World::finish() {
         trace_.fold(committed.last_index().value());
         trace_.fold(last == nullptr ? 0 : last->chain);
     }
-    enter(Phase::done, "done");
 }
 
 // ---------------------------------------------------------------------------------------------
