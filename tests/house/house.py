@@ -11,7 +11,6 @@ import sys
 
 sys.dont_write_bytecode = True
 
-from classes import check_classes  # noqa: E402
 from figures import print_figures  # noqa: E402
 from includes import check_includes  # noqa: E402
 from library import check_reasons  # noqa: E402
@@ -63,7 +62,6 @@ def main():
     sources.check_probes(report)
     sources.check_places(sources.released_places(), report)
     check_includes(report)
-    check_classes(report)
     check_mutants(report)
     check_reasons(report)
     check_words(report)

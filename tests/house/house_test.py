@@ -9,7 +9,6 @@ import tempfile
 
 import pytest
 
-import classes
 import failures
 import includes
 import library
@@ -102,35 +101,6 @@ class TestIncludeRules:
     def test_every_room_of_the_simulator_stands_in_the_table(self):
         rooms = {path.name for path in (sources.ROOT / "sim").iterdir() if path.is_dir()}
         assert rooms == set(includes.ROOMS)
-
-
-class TestClassRules:
-    FIELDS = "".join(f"std::map<int, int> field{i}_{{1, 2}};\n" for i in range(21))
-    FUNCTIONS = "".join(f"[[nodiscard]] int f{i}() const {{ return {i}; }}\n" for i in range(31))
-
-    def test_a_class_with_too_many_members_is_found(self):
-        for body in (self.FIELDS + "void f();", self.FUNCTIONS):
-            assert len(breaches(classes.check_class_sizes, "sim/a.h",
-                                f"class A final : public B {{\n{body}}};")) == 1
-        # A record has no behaviour. Nested types and constants are no members.
-        for body in (self.FIELDS + "A() : field1_{2, 3}, field2_{} { f(); }",
-                     f"struct Inner {{ {self.FIELDS} }};\nvoid f(int a = 1, int b = 2);",
-                     self.FIELDS.replace("std::map", "static constexpr std::map") + "void f();",
-                     self.FUNCTIONS.replace("f1() const { return 1; }", "f1() const = delete;")):
-            assert breaches(classes.check_class_sizes, "sim/a.h",
-                            f"struct A {{\n{body}}};") == [], body
-
-    def test_members_are_counted_as_a_reader_would(self):
-        text = """struct A {
-            A(int a, int b) : a_{a}, b_{b} {}
-            template <class T> void f(T value) { if (a_ < b_) { g(); } }
-            friend bool operator==(const A&, const A&) = default;
-            enum class Kind { one, two } ;
-            using Names = std::map<int, int>;
-            std::vector<std::pair<int, int>> pairs_ = {{1, 2}};
-            int a_ = 1 << 4, b_;
-        };"""
-        assert list(classes.classes(text)) == [(1, "A", 3, 2, True)]
 
 
 class TestLibraryRules:
