@@ -242,10 +242,10 @@ function(brokersim_library name alias)
     endif()
     if(name STREQUAL broker_base)
         target_precompile_headers(${name} PRIVATE ${BROKERSIM_HEADERS})
-    elseif(name STREQUAL brokersim_oracle)
+    elseif(name STREQUAL brokersim_rules)
         target_precompile_headers(${name} PRIVATE ${BROKERSIM_HEADERS} ${BROKERSIM_SIM_HEADERS})
     elseif(ARG_SIM_HEADERS)
-        target_precompile_headers(${name} REUSE_FROM brokersim_oracle)
+        target_precompile_headers(${name} REUSE_FROM brokersim_rules)
     else()
         target_precompile_headers(${name} REUSE_FROM broker_base)
     endif()
@@ -253,7 +253,8 @@ endfunction()
 
 # The libraries that hold the broker's decisions, for coverage and for mutation testing.
 set(BROKERSIM_BROKER_LOGIC
-    broker_groups broker_node broker_partition broker_raft broker_reserve broker_server broker_wal)
+    broker_groups broker_node broker_partition broker_raft broker_reserve broker_server
+    broker_topics broker_wal)
 
 # brokersim_sources_of(LIBRARY RESULT): the paths of its sources.
 function(brokersim_sources_of library result)
@@ -263,12 +264,18 @@ function(brokersim_sources_of library result)
     set(${result} ${sources} PARENT_SCOPE)
 endfunction()
 
+# A project that fetches brokersim builds only what it links.
+if(NOT PROJECT_IS_TOP_LEVEL)
+    set_property(DIRECTORY PROPERTY EXCLUDE_FROM_ALL ON)
+endif()
+
 add_subdirectory(broker_core)
 add_subdirectory(files)
 add_subdirectory(reports)
 add_subdirectory(faults)
 add_subdirectory(scenarios/src)
 add_subdirectory(sim)
+add_subdirectory(systems/broker)
 if(PROJECT_IS_TOP_LEVEL)
     add_subdirectory(systems)
     add_subdirectory(packaging)

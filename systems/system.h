@@ -1,4 +1,5 @@
-// The interface between the simulator and a system under test: a log on one node or on several.
+// The interface between the simulator and a system under test: a log on one node or on several, or
+// a broker that speaks the Kafka protocol.
 //
 // An adapter defines brokersim_system(), and a Process that runs its code on a Machine. The
 // simulator calls a process for one event at a time, on one thread; that call is a step. A crash
@@ -14,6 +15,7 @@
 #include <expected>
 #include <functional>
 #include <memory>
+#include <stdexcept>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -24,6 +26,8 @@ namespace brokersim::sys {
 using Duration = std::chrono::nanoseconds;
 using NodeId = std::uint32_t;  // from 1
 using TimerId = std::uint64_t;
+using LogId = std::uint32_t;  // from 0
+using ConnectionId = std::uint32_t;
 
 enum class DiskError : std::uint8_t { io, no_space, not_found };
 template <class Value = void>
@@ -111,7 +115,7 @@ struct Members {
     std::vector<NodeId> learners = {};
 };
 
-/// What a node believes about its log. All facts are optional: they give the general rules of a
+/// What a node believes about one log. All facts are optional: they give the general rules of a
 /// replicated log, targets such as `leader`, triggers, and the lanes of the picture.
 ///
 /// Entries count from 1. A new process begins with an empty log, so it reports what it has
@@ -121,7 +125,8 @@ public:
     virtual void leads(std::uint64_t term) = 0;
     /// The node does not lead, and knows of this term.
     virtual void follows(std::uint64_t term) = 0;
-    /// The log in memory has one more entry. data: the client's value, if the entry holds one.
+    /// The log in memory has one more entry. data: the client's value or record batch, if the entry
+    /// holds one.
     virtual void appended(std::uint64_t index, std::uint64_t term, std::string_view data) = 0;
     /// The entries from this one on are gone.
     virtual void truncated(std::uint64_t index) = 0;
@@ -139,11 +144,19 @@ protected:
     virtual ~Facts() = default;
 };
 
+struct Topic {
+    std::string name;
+    std::uint32_t partitions = 1;
+};
+
 /// All that a process can reach. It stays valid for as long as the process exists.
 class Machine {
 public:
     [[nodiscard]] virtual NodeId id() const = 0;
     [[nodiscard]] virtual std::uint32_t nodes() const = 0;
+    /// The topics of the scenario. Each partition is a log, and the logs are numbered in this
+    /// order. Only a system that speaks Kafka can have more than one.
+    [[nodiscard]] virtual std::vector<Topic> topics() const = 0;
     /// The value of a Description::settings for this run: nanoseconds for a duration, 0 or 1 for a
     /// flag, and the position of a word, from 0.
     virtual std::int64_t setting(std::string_view name) = 0;
@@ -160,12 +173,15 @@ public:
 
     /// Sends a datagram, which may be lost, duplicated, delayed or overtaken, but never altered.
     virtual void send(NodeId to, std::string_view message) = 0;
+    /// Answers the oldest open request of a Kafka client. frame: without its length.
+    virtual void respond(ConnectionId connection, std::string_view frame) = 0;
+    virtual void close(ConnectionId connection) = 0;
     virtual Disk& disk() = 0;
     /// Ends the process when this step returns; nothing that it does until then has an effect. The
     /// run fails unless the process was asked to stop, or its disk has reported an error.
     virtual void exit(std::string_view why) = 0;
 
-    virtual Facts& facts() = 0;
+    virtual Facts& facts(LogId log = 0) = 0;
     /// Fails the run: a rule of your own is broken. rule: its name, of [a-z0-9_].
     virtual void broken(std::string_view rule, std::string_view text) = 0;
     /// State for your own rules, which all processes of a run share. It begins empty.
@@ -194,6 +210,7 @@ struct Record {
 using AppendDone = std::function<void(std::expected<std::uint64_t, Failure> offset)>;
 using ReadDone = std::function<void(std::expected<std::vector<Record>, Failure> records)>;
 
+/// Override append() and read(), or request() if the description sets speaks_kafka.
 class Process {
 public:
     Process() = default;
@@ -203,10 +220,17 @@ public:
 
     /// A client appends a value, which is unique and has only letters, digits and hyphens. An
     /// offset promises that the value stays there. Offsets rise along the log, and may have gaps.
-    virtual void append(std::string value, AppendDone done) = 0;
+    virtual void append(std::string /*value*/, AppendDone /*done*/) { lacks("append()"); }
     /// A client asks for records from offset `from` on. Answer with the next ones that are
     /// committed, in order: as many as you like, but none only if this node has none.
-    virtual void read(std::uint64_t from, ReadDone done) = 0;
+    virtual void read(std::uint64_t /*from*/, ReadDone /*done*/) { lacks("read()"); }
+    /// A Kafka client has sent a frame, which comes without its length and stays valid until the
+    /// step returns. A connection keeps its order, and exists from its first request on.
+    virtual void request(ConnectionId /*connection*/, std::string_view /*frame*/) {
+        lacks("request()");
+    }
+    /// The client has closed the connection, or it broke. A dead link gives no such notice.
+    virtual void closed(ConnectionId /*connection*/) {}
     /// A datagram has arrived. The bytes stay valid until the step returns.
     virtual void receive(NodeId /*from*/, std::string_view /*message*/) {}
 
@@ -214,9 +238,14 @@ public:
     /// must call Machine::exit() later.
     virtual bool stop() { return true; }
     /// An operator asks the leader to hand over. Returns whether it accepts.
-    virtual bool transfer_leadership(NodeId /*to*/) { return false; }
+    virtual bool transfer_leadership(NodeId /*to*/, LogId /*log*/) { return false; }
     /// An operator asks the leader to add, remove or promote one node. Returns whether it accepts.
-    virtual bool change_members(const Members& /*members*/) { return false; }
+    virtual bool change_members(const Members& /*members*/, LogId /*log*/) { return false; }
+
+private:
+    static void lacks(const std::string& call) {
+        throw std::logic_error{"the process does not override " + call};
+    }
 };
 
 /// The key SYSTEM.NAME in the "tuning" of a scenario, which may fix it or let each run draw it.
@@ -240,6 +269,7 @@ struct Description {
     /// timeout. Faults come at this pace, and the system has 60 times as long to recover.
     Duration timeout = std::chrono::milliseconds{300};
     std::uint32_t nodes_max = 9;
+    bool speaks_kafka = false;          // whether its clients call Process::request()
     bool transfers_leadership = false;  // whether Process::transfer_leadership() works
     bool changes_members = false;       // whether Process::change_members() works
     std::vector<Setting> settings = {};

@@ -18,7 +18,7 @@ function(brokersim_test name)
         # Without Catch2, whose CHECK must be defined after that of the broker.
         target_precompile_headers(${name} PRIVATE ${BROKERSIM_HEADERS} <rapidcheck.h>)
     elseif(ARG_SIM_HEADERS)
-        target_precompile_headers(${name} REUSE_FROM brokersim_oracle)
+        target_precompile_headers(${name} REUSE_FROM brokersim_rules)
         # In a build without precompiled headers, the broker's CHECK must still be defined before
         # that of Catch2, which then replaces it.
         set_target_properties(${name} PROPERTIES

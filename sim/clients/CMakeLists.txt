@@ -1,6 +1,7 @@
 brokersim_library(brokersim_clients brokersim::clients
     SOURCES admin_calls.cpp admin_client.cpp answer_parts.cpp batch_compression.cpp batch_names.cpp
-            client.cpp metadata_cache.cpp error_meaning.cpp
+            client.cpp client_roster.cpp kafka_clients.cpp kafka_system.cpp member_set.cpp
+            metadata_cache.cpp error_meaning.cpp setting.cpp
             fetched_records.cpp offset_request.cpp payload.cpp prober.cpp producer.cpp
             producer_retries.cpp producer_takeover.cpp reader.cpp record_times.cpp recorder.cpp
             send_history.cpp wrong_calls.cpp
@@ -8,4 +9,4 @@ brokersim_library(brokersim_clients brokersim::clients
             group/consumer_protocol.cpp group/coordinator_link.cpp group/fetcher.cpp
             group/group_admin.cpp group/group_history.cpp group/member.cpp
             group/member_offsets.cpp group/membership.cpp
-    LINK brokersim::devices brokersim::diagnosis broker::server)
+    LINK brokersim::kernel brokersim::diagnosis broker::partition broker::protocol broker::topics)

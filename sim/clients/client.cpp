@@ -6,7 +6,10 @@
 #include "broker_core/protocol/frame.h"
 #include "broker_core/protocol/metadata.h"
 
+#include <fmt/core.h>
+
 #include <algorithm>
+#include <tuple>
 #include <utility>
 
 namespace brokersim {
@@ -23,28 +26,32 @@ Bytes versions_request(const RequestTag& tag) {
     return frame;
 }
 
-/// Whether the broker offers every request in the version that the client uses.
-bool speaks_our_versions(ByteSpan body, const ClientVersions& versions) {
+}  // namespace
+
+std::string missing_versions(ByteSpan body, const ClientVersions& versions) {
+    using enum protocol::ApiKey;
     broker::Result<protocol::ApiVersionsResponse> const response =
         protocol::decode_api_versions_response(body, versions.api_versions);
     if (!response || response->error != protocol::KafkaError::none) {
-        return false;
+        return fmt::format("ApiVersions {}", versions.api_versions);
     }
-    auto const offered = [&](protocol::ApiKey key, std::int16_t version) {
-        return std::any_of(response->api_keys.begin(), response->api_keys.end(),
-                           [&](const protocol::ApiVersionRange& range) {
-                               return range.api_key == static_cast<std::int16_t>(key) &&
-                                      range.version_min <= version && version <= range.version_max;
-                           });
-    };
-    return offered(protocol::ApiKey::produce, versions.produce) &&
-           offered(protocol::ApiKey::fetch, versions.fetch) &&
-           offered(protocol::ApiKey::list_offsets, versions.list_offsets) &&
-           offered(protocol::ApiKey::metadata, versions.metadata) &&
-           offered(protocol::ApiKey::init_producer_id, versions.init_producer_id);
+    std::string missing;
+    for (const auto& [key, name, version] :
+         {std::tuple{produce, "Produce", versions.produce},
+          {fetch, "Fetch", versions.fetch},
+          {list_offsets, "ListOffsets", versions.list_offsets},
+          {metadata, "Metadata", versions.metadata},
+          {init_producer_id, "InitProducerId", versions.init_producer_id}}) {
+        auto const offers = [&](const protocol::ApiVersionRange& range) {
+            return range.api_key == static_cast<std::int16_t>(key) &&
+                   range.version_min <= version && version <= range.version_max;
+        };
+        if (version != ClientVersions::unused && std::ranges::none_of(response->api_keys, offers)) {
+            missing += fmt::format("{}{} {}", missing.empty() ? "" : ", ", name, version);
+        }
+    }
+    return missing;
 }
-
-}  // namespace
 
 Client::Client(const ClientConfig& config, const broker::Topics& topics, ClientPort& port)
     : config_{config},
@@ -208,7 +215,7 @@ void Client::on_response(std::uint32_t connection, const FrameInFlight& answer) 
     Request const request = std::move(link->requests.front());
     link->requests.pop_front();
     if (request.tag.kind == RequestKind::api_versions) {
-        if (speaks_our_versions(frame->body, config_.versions)) {
+        if (missing_versions(frame->body, config_.versions).empty()) {
             link->open = true;
         } else {
             break_link(*link, true);

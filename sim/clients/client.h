@@ -21,6 +21,7 @@
 #include <algorithm>
 #include <cstdint>
 #include <optional>
+#include <string>
 #include <vector>
 
 namespace brokersim {
@@ -73,6 +74,10 @@ inline Duration longest_backoff(Duration first) {
     return std::max(first, Duration{1'000'000'000});
 }
 
+/// The requests that the body of an ApiVersions response does not offer in these versions, such as
+/// "Fetch 11, Metadata 4"; empty if it offers all.
+std::string missing_versions(ByteSpan body, const ClientVersions& versions);
+
 class Client : public Endpoint {
 public:
     Client(const ClientConfig& config, const broker::Topics& topics, ClientPort& port);
@@ -88,6 +93,7 @@ public:
     /// The index of this client among all clients, from 0.
     [[nodiscard]] std::uint32_t id() const { return config_.id; }
     [[nodiscard]] bool has_requests() const;
+    [[nodiscard]] const ClientVersions& versions() const { return config_.versions; }
     /// Sets the broker that this client asks for metadata next. For scripted workloads.
     void set_contact(std::uint32_t broker);
     /// Closes all connections; their requests stay unanswered.

@@ -12,6 +12,8 @@ namespace brokersim {
 
 /// The defaults are those of librdkafka 2.0.
 struct ClientVersions {
+    static constexpr std::int16_t unused = -1;  // no client of the run sends this request
+
     std::int16_t api_versions = 3;
     std::int16_t metadata = 4;
     std::int16_t init_producer_id = 1;

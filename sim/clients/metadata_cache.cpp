@@ -4,6 +4,8 @@
 #include "broker_core/protocol/metadata.h"
 #include "sim/clients/user_partitions.h"
 
+#include <utility>
+
 namespace brokersim {
 
 namespace protocol = broker::protocol;
@@ -41,8 +43,10 @@ bool MetadataCache::read(ByteSpan body, std::int16_t version) {
     }
     for (const protocol::MetadataTopic& topic : response->topics) {
         for (const protocol::MetadataPartition& partition : topic.partitions) {
+            bool const exists = partition.leader_id >= 1 &&
+                                std::cmp_less_equal(partition.leader_id, topics_.brokers());
             std::optional<broker::PartitionId> const id =
-                partition.leader_id >= 1 ? topics_.find(topic.name, partition.index) : std::nullopt;
+                exists ? topics_.find(topic.name, partition.index) : std::nullopt;
             if (id && !leaders_[id->value()]) {
                 set(id->value(), in_use_[id->value()],
                     static_cast<std::uint32_t>(partition.leader_id - 1));

@@ -335,6 +335,7 @@ void Producer::on_part(const RequestTag& tag, const protocol::ProducePartitionRe
             ++counts_.implicit_acks;
             finish(partition, open.front().cookie, OpType::ok, -1);
         }
+        partitions_[partition].last_offset = part.base_offset.value();
         finish(partition, tag.batch, OpType::ok, part.base_offset.value());
         return;
     }

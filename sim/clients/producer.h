@@ -104,6 +104,10 @@ public:
     /// Like give_up(), for one partition.
     void give_up(std::uint32_t partition);
 
+    /// The offset of the last batch that was acknowledged with one.
+    [[nodiscard]] std::optional<std::int64_t> last_offset(std::uint32_t partition) const {
+        return partitions_[partition].last_offset;
+    }
     [[nodiscard]] const ProducerCounts& counts() const { return counts_; }
 
 private:
@@ -122,6 +126,7 @@ private:
         std::int64_t pid = -1;            // the producer id of its current sequence
         std::int16_t epoch = 0;
         std::uint32_t next_ordinal = 0;
+        std::optional<std::int64_t> last_offset;
         bool raises_epoch = false;  // the next batch begins a new epoch
         bool is_known = false;      // a batch of this producer id was acknowledged
 

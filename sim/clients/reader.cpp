@@ -316,6 +316,10 @@ void Reader::on_offset(std::uint32_t index, std::int64_t offset) {
                       [start](const reports::Record& record) { return record.offset < start; });
         std::erase_if(partition.control, [start](std::int64_t at) { return at < start; });
         std::erase_if(partition.corrupt, [start](std::int64_t at) { return at < start; });
+    } else if (offset < partition.end_min) {
+        cluster_.forget_leader(index);
+        cluster_.next_contact();
+        back_off(partition);
     } else {
         partition.end = offset;
     }

@@ -47,6 +47,14 @@ public:
     /// Excludes an unreadable partition from the drain (the final read) and from the history. Call
     /// before begin().
     void leave_out(std::uint32_t partition) { partitions_[partition].complete = true; }
+    /// The drain takes no end of the partition that lacks this offset: a deposed leader may name
+    /// one. Call before begin().
+    void read_past(std::uint32_t partition, std::int64_t offset) {
+        partitions_[partition].end_min = offset + 1;
+    }
+    [[nodiscard]] bool is_complete(std::uint32_t partition) const {
+        return partitions_[partition].complete;
+    }
     /// Stops sending requests, and ignores the responses to those in flight.
     void stop() { stopped_ = true; }
     /// Whether the drain (the final read) has read every partition to its end, and has written the
@@ -73,6 +81,7 @@ private:
         std::int64_t moves = 0;                 // fetches that advanced the position
         std::int64_t epoch = -1;                // leader epoch of the last response; -1: unknown
         std::optional<std::int64_t> end;
+        std::int64_t end_min = INT64_MIN;
         std::vector<reports::Record> records;  // drain: all records read so far
         std::vector<std::int64_t> control;
         std::vector<std::int64_t> corrupt;

@@ -9,6 +9,7 @@
 
 #include <cstdint>
 #include <span>
+#include <string>
 #include <string_view>
 
 namespace broker {
@@ -88,9 +89,11 @@ public:
     /// The clients will record into this history, which stays valid to the end of the run.
     virtual void on_history(const reports::History& /*history*/) {}
 
-    // A system of systems/system.h calls these, in place of those that name nodes or connections.
-    virtual void begin_log(std::uint32_t /*nodes*/, std::string_view /*label*/,
-                           std::string_view /*run*/) {}
+    // A system of systems/system.h calls these, in place of those that name a broker::Node.
+    virtual void begin_logs(std::uint32_t /*nodes*/, std::span<const std::string> /*labels*/,
+                            std::string_view /*run*/) {}
+    /// Its Kafka clients know these topics, which stay valid to the end of the run.
+    virtual void on_topics(const broker::Topics& /*topics*/) {}
     /// A process or its log has changed. The event and the time are the present ones.
     virtual void on_moment(const reports::Moment& /*moment*/) {}
     /// A message has passed a station.

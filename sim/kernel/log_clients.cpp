@@ -12,18 +12,19 @@ namespace brokersim {
 using reports::OpType;
 using reports::Step;
 
-std::string log_label(const RunConfig& config) {
-    return config.topics.front().name + "/0";
-}
+const SystemClients::Kind LogClients::kind = {
+    [](const RunConfig& config) {  // the last one is the final reader
+        return static_cast<std::uint32_t>(config.producers.size()) + config.consumers + 1;
+    },
+    [](const SystemContext& run, SystemNodes& nodes) -> std::unique_ptr<SystemClients> {
+        return std::make_unique<LogClients>(run, nodes);
+    }};
 
-LogClients::LogClients(const SystemContext& run, SystemNodes& nodes, Values& values,
-                       reports::History& history)
+LogClients::LogClients(const SystemContext& run, SystemNodes& nodes)
     : run_{run},
       nodes_{nodes},
-      values_{values},
-      history_{history},
-      run_name_{history.names.run(fmt::format("{:016x}", run.config.run_id))},
-      key_{history.names.key(log_label(run.config))},
+      run_name_{history_.names.run(fmt::format("{:016x}", run.config.run_id))},
+      key_{history_.names.key(log_labels(run.config).front())},
       sizes_{run.config.seed, "workload.payload"} {
     using enum Client::Role;
     for (std::uint32_t index = 0; index < count(); ++index) {
@@ -31,7 +32,7 @@ LogClients::LogClients(const SystemContext& run, SystemNodes& nodes, Values& val
                             .role = index < senders()     ? producer
                                     : index + 1 < count() ? consumer
                                                           : prober,
-                            .process = history.names.process(std::int64_t{index} + 1),
+                            .process = history_.names.process(std::int64_t{index} + 1),
                             .host = index % run.config.brokers});
     }
 }
@@ -49,8 +50,19 @@ void LogClients::begin() {
     }
 }
 
-void LogClients::stop() {
-    is_stopped_ = true;
+std::vector<reports::TracedMessage> LogClients::messages_in(std::string_view data,
+                                                            sys::LogId /*log*/) const {
+    std::optional<reports::TracedMessage> const message = values_.find(data);
+    return message ? std::vector{*message} : std::vector<reports::TracedMessage>{};
+}
+
+void LogClients::respond(SystemNode& node, sys::ConnectionId /*connection*/,
+                         std::string_view /*frame*/) {
+    node.broken("interface", "respond() needs Description::speaks_kafka");
+}
+
+void LogClients::close(SystemNode& node, sys::ConnectionId /*connection*/) {
+    node.broken("interface", "close() needs Description::speaks_kafka");
 }
 
 bool LogClients::is_idle() const {
@@ -80,12 +92,12 @@ void LogClients::finish() {
     }
 }
 
-std::uint64_t LogClients::never_sent() const {
-    std::uint64_t sum = 0;
+SystemClients::Counts LogClients::counts() const {
+    Counts counts{.retries = retries_};
     for (std::uint32_t producer = 0; producer < senders(); ++producer) {
-        sum += clients_[producer].queued;
+        counts.never_sent += clients_[producer].queued;
     }
-    return sum;
+    return counts;
 }
 
 void LogClients::send_next(std::uint32_t producer, std::uint32_t /*partition*/) {

@@ -2,13 +2,10 @@
 //
 // Each client has one connection and one request at a time. It asks the nodes in turn until one
 // takes its request. It repeats no append that may have been stored, so every duplicate is a bug.
-// After the faults, one more client appends a message of its own and reads the whole log.
 #pragma once
 
-#include "reports/history/history.h"
-#include "sim/faults/client_control.h"
 #include "sim/kernel/log_requests.h"
-#include "sim/kernel/senders.h"
+#include "sim/kernel/system_clients.h"
 #include "sim/kernel/system_nodes.h"
 #include "sim/kernel/values.h"
 
@@ -17,37 +14,34 @@
 
 namespace brokersim {
 
-/// The clients of a run of a system: its producers, its consumers, and the final reader.
-inline std::uint32_t log_clients_of(const RunConfig& config) {
-    return static_cast<std::uint32_t>(config.producers.size()) + config.consumers + 1;
-}
-
-class LogClients final : public ClientControl, public Senders {
+class LogClients final : public SystemClients, private ClientControl, private Senders {
 public:
-    LogClients(const SystemContext& run, SystemNodes& nodes, Values& values,
-               reports::History& history);
+    /// For a system with append() and read().
+    static const Kind kind;
 
-    void begin();
-    /// The producers and consumers end the request that they have sent, and begin no other.
-    void stop();
-    [[nodiscard]] bool is_idle() const;
-    /// The final reader appends a message, unless it is busy. It tries until it has an offset.
-    void probe();
-    /// The offset of its last message; empty: none was acknowledged.
-    [[nodiscard]] std::optional<std::uint64_t> probed() const { return probed_; }
-    /// It reads the log, at least up to probed().
-    void drain();
-    [[nodiscard]] bool is_drained() const { return is_drained_; }
-    /// Gives each open request an unknown outcome.
-    void finish();
-    [[nodiscard]] std::uint64_t never_sent() const;
-    [[nodiscard]] std::uint64_t retries() const { return retries_; }
+    LogClients(const SystemContext& run, SystemNodes& nodes);
 
-    /// Handles an event of a connection, or a client's timer.
-    void handle(const Work& work);
+    [[nodiscard]] reports::History& history() override { return history_; }
+    [[nodiscard]] ClientControl& for_faults() override { return *this; }
+    [[nodiscard]] Senders& for_workload() override { return *this; }
+    [[nodiscard]] std::vector<reports::TracedMessage> messages_in(std::string_view data,
+                                                                  sys::LogId log) const override;
+    void begin() override;
+    void handle(const Work& work) override;
+    void respond(SystemNode& node, sys::ConnectionId connection, std::string_view frame) override;
+    void close(SystemNode& node, sys::ConnectionId connection) override;
+    void stop() override { is_stopped_ = true; }
+    [[nodiscard]] bool is_idle() const override;
+    void probe() override;
+    [[nodiscard]] std::optional<std::uint64_t> probed(sys::LogId) const override { return probed_; }
+    void drain() override;
+    [[nodiscard]] bool is_drained(sys::LogId) const override { return is_drained_; }
+    void finish() override;
+    [[nodiscard]] Counts counts() const override;
 
+private:
     // ClientControl
-    [[nodiscard]] std::uint32_t count() const override { return log_clients_of(run_.config); }
+    [[nodiscard]] std::uint32_t count() const override { return kind.count(run_.config); }
     [[nodiscard]] std::uint32_t producers_count() const override { return senders(); }
     std::uint32_t break_connections(std::uint32_t client, std::optional<ResetPoint> point,
                                     broker::Random& random) override;
@@ -59,7 +53,6 @@ public:
     void send_next(std::uint32_t producer, std::uint32_t partition) override;
     void contact(std::uint32_t host) override;
 
-private:
     using Request = LogRequests::Request;
     using Answer = LogRequests::Answer;
     struct Client {
@@ -92,8 +85,8 @@ private:
 
     const SystemContext& run_;
     SystemNodes& nodes_;
-    Values& values_;
-    reports::History& history_;
+    Values values_;
+    reports::History history_;
     reports::RunId run_name_;
     reports::KeyId key_;
     broker::Random sizes_;
@@ -105,8 +98,5 @@ private:
     bool is_stopped_ = false;
     bool is_drained_ = false;
 };
-
-/// The name of a system's log in histories and reports, and in the targets of faults.
-std::string log_label(const RunConfig& config);
 
 }  // namespace brokersim

@@ -104,7 +104,7 @@ void LogRequests::answer(SystemNode& node, std::uint32_t connection, const Reque
                            .node = node.id(),
                            .incarnation = node.host.incarnation,
                            .offset = static_cast<std::int64_t>(answer.offset)});
-            run_.announce("ack_sent", node.id());
+            run_.announce("ack_sent", node.id(), 0);
         }
         Connections& connections = run_.network.connections();
         connections.at(connection).expected.clear();

@@ -15,19 +15,36 @@ void RecoveryCheck::begin(Time calm) {
                 run_.config.settle.value_or(timeout() * timeouts_to_recover);
 }
 
-std::string RecoveryCheck::lagging_voter() const {
-    for (sys::NodeId const voter : run_.model.members().voters) {
-        if (run_.model.reports_commits(voter) && run_.model.log(voter).committed < *owed_commit_) {
+template <class Holds>
+std::optional<sys::LogId> RecoveryCheck::first_log(Holds holds) const {
+    for (sys::LogId log = 0; log < run_.logs.size(); ++log) {
+        if (holds(log)) {
+            return log;
+        }
+    }
+    return std::nullopt;
+}
+
+bool RecoveryCheck::is_drained() const {
+    return !first_log([this](sys::LogId log) { return !clients_.is_drained(log); });
+}
+
+std::string RecoveryCheck::lagging_voter(sys::LogId log) const {
+    const ReportedLogs& copies = run_.logs[log];
+    for (sys::NodeId const voter : copies.members().voters) {
+        if (copies.reports_commits(voter) && copies.log(voter).committed < owed_commits_[log]) {
             return fmt::format("the voter n{} has committed up to entry {} of {}", voter,
-                               run_.model.log(voter).committed, *owed_commit_);
+                               copies.log(voter).committed, owed_commits_[log]);
         }
     }
     return {};
 }
 
-void RecoveryCheck::give_up(std::string_view rule, std::string text) {
-    standstill_ =
-        Unrecovered{std::string{rule}, std::move(text), run_.scheduler.events(), run_.now()};
+void RecoveryCheck::give_up(std::string_view rule, sys::LogId log, std::string_view text) {
+    std::string const label =
+        run_.logs.size() > 1 ? fmt::format(" ({})", log_labels(run_.config)[log]) : "";
+    standstill_ = Unrecovered{std::string{rule}, fmt::format("after the faults, {}{}", text, label),
+                              run_.scheduler.events(), run_.now(), log};
 }
 
 Phase RecoveryCheck::advance() {
@@ -35,19 +52,20 @@ Phase RecoveryCheck::advance() {
     if (run_.phase == Phase::settle) {
         return settle(is_late);
     }
-    if (!clients_.is_drained() && is_late && !standstill_) {
-        give_up("L2", fmt::format("after the faults, no node serves the record that was "
-                                  "acknowledged at offset {}",
-                                  *clients_.probed()));
+    auto const unread = first_log([this](sys::LogId log) { return !clients_.is_drained(log); });
+    if (unread && is_late && !standstill_) {
+        give_up("L2", *unread,
+                fmt::format("no node serves the record that was acknowledged at offset {}",
+                            *clients_.probed(*unread)));
     }
-    return clients_.is_drained() || is_late ? Phase::done : Phase::drain;
+    return !unread || is_late ? Phase::done : Phase::drain;
 }
 
 Phase RecoveryCheck::settle(bool is_late) {
-    if (!clients_.probed()) {
+    if (auto const silent = first_log([this](sys::LogId log) { return !clients_.probed(log); })) {
         if (is_late) {
             run_.violations.checked(Rule::l2);
-            give_up("L2", "after the faults, no node acknowledges a new message");
+            give_up("L2", *silent, "no node acknowledges a new message");
             return Phase::done;
         }
         if (clients_.is_idle()) {
@@ -55,22 +73,22 @@ Phase RecoveryCheck::settle(bool is_late) {
         }
         return Phase::settle;
     }
-    if (!owed_commit_) {
-        owed_commit_ = run_.model.committed();
+    while (owed_commits_.size() < run_.logs.size()) {
+        owed_commits_.push_back(run_.logs[owed_commits_.size()].committed());
         run_.violations.checked(Rule::l2);
-        run_.violations.checked(Rule::l3, *owed_commit_ > 0 ? 1 : 0);
+        run_.violations.checked(Rule::l3, owed_commits_.back() > 0 ? 1 : 0);
     }
-    std::string const lagging = lagging_voter();
-    if (!lagging.empty() && !is_late) {
-        // Some systems tell a follower of a commit only with the next entry.
-        if (run_.now() >= next_probe_) {
-            clients_.probe();
-            next_probe_ = run_.now() + timeout();
+    if (auto const lags =
+            first_log([this](sys::LogId log) { return !lagging_voter(log).empty(); })) {
+        if (!is_late) {
+            // Some systems tell a follower of a commit only with the next entry.
+            if (run_.now() >= next_probe_) {
+                clients_.probe();
+                next_probe_ = run_.now() + timeout();
+            }
+            return Phase::settle;
         }
-        return Phase::settle;
-    }
-    if (!lagging.empty()) {
-        give_up("L3", "after the faults, " + lagging);
+        give_up("L3", *lags, lagging_voter(*lags));
     }
     deadline_ = run_.now() + timeout() * timeouts_to_recover;
     clients_.drain();

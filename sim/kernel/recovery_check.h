@@ -1,13 +1,14 @@
 // RecoveryCheck: the liveness rules of a system, once the faults are over.
 //
-// A node must acknowledge a new message (L2), each voter must commit it (L3), and a node must serve
-// the log up to it (L2).
+// In each log, a node must acknowledge a new message (L2), each voter must commit it (L3), and a
+// node must serve the log up to it (L2).
 #pragma once
 
-#include "sim/kernel/log_clients.h"
+#include "sim/kernel/system_node.h"
 
 #include <optional>
 #include <string>
+#include <vector>
 
 namespace brokersim {
 
@@ -17,30 +18,35 @@ struct Unrecovered {
     std::string text;
     std::uint64_t event = 0;
     Time at;
+    sys::LogId log = 0;
 };
 
 class RecoveryCheck {
 public:
-    RecoveryCheck(const SystemContext& run, LogClients& clients) : run_{run}, clients_{clients} {}
+    explicit RecoveryCheck(const SystemContext& run) : run_{run}, clients_{*run.clients} {}
 
     /// calm: when the last effect of a fault is over.
     void begin(Time calm);
     /// Asks for the next thing that the system must do. Returns the phase that the run is in now.
     Phase advance();
+    [[nodiscard]] bool is_drained() const;
     [[nodiscard]] const std::optional<Unrecovered>& standstill() const { return standstill_; }
 
 private:
     Phase settle(bool is_late);
-    /// Empty if all voters have committed what the probe needed.
-    [[nodiscard]] std::string lagging_voter() const;
-    void give_up(std::string_view rule, std::string text);
+    /// Empty if all voters of the log have committed what its probe needed.
+    [[nodiscard]] std::string lagging_voter(sys::LogId log) const;
+    /// The first log of which `holds` is true.
+    template <class Holds>
+    [[nodiscard]] std::optional<sys::LogId> first_log(Holds holds) const;
+    void give_up(std::string_view rule, sys::LogId log, std::string_view text);
     [[nodiscard]] Duration timeout() const { return Duration{run_.system.timeout.count()}; }
 
     const SystemContext& run_;
-    LogClients& clients_;
+    SystemClients& clients_;
     std::optional<Unrecovered> standstill_;
-    std::optional<std::uint64_t> owed_commit_;  // the commit index when the probe was acknowledged
-    Time deadline_;                             // of the present goal
+    std::vector<std::uint64_t> owed_commits_;  // by log, when all probes were acknowledged
+    Time deadline_;                            // of the present goal
     Time next_probe_;
 };
 

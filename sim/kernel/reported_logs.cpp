@@ -4,7 +4,6 @@
 #include "broker_core/base/hash.h"
 #include "sim/engine/content_hash.h"
 #include "sim/engine/observer.h"
-#include "sim/rules/report.h"
 
 #include <fmt/format.h>
 
@@ -18,10 +17,6 @@ namespace {
 using reports::Change;
 using reports::Step;
 
-Culprit entry_of(std::uint32_t node, std::uint64_t index) {
-    return {node, broker::PartitionId{}, broker::LogIndex{index}};
-}
-
 ReportedLog empty_log(std::size_t nodes) {
     ReportedLog log;
     log.members.voters.resize(nodes);
@@ -31,19 +26,32 @@ ReportedLog empty_log(std::size_t nodes) {
 
 }  // namespace
 
-ReportedLogs::ReportedLogs(std::uint32_t nodes, const Values& values, Violations& violations,
-                           Trace& trace, Announce announce)
-    : values_{values},
+ReportedLogs::ReportedLogs(std::uint32_t nodes, Of of, Violations& violations, Trace& trace)
+    : of_{std::move(of)},
       violations_{violations},
       trace_{trace},
-      announce_{std::move(announce)},
       logs_(nodes, empty_log(nodes)),
       before_crash_(nodes) {}
 
+template <class... Arguments>
+bool ReportedLogs::require(RuleId id, bool holds, std::uint32_t node, std::uint64_t index,
+                           fmt::format_string<const Arguments&...> predicate,
+                           const Arguments&... arguments) {
+    return brokersim::require(
+        violations_, id, holds, {node, broker::PartitionId{of_.log}, broker::LogIndex{index}}, "{}",
+        holds ? std::string{}
+              : fmt::format(predicate, arguments...) +
+                    (of_.label.empty() ? "" : fmt::format(" ({})", of_.label)));
+}
+
+std::string ReportedLogs::name_of(std::uint32_t node) const {
+    return fmt::format("n{}/{}{}{}", node, log(node).incarnation, of_.label.empty() ? "" : " ",
+                       of_.label);
+}
+
 void ReportedLogs::note(std::uint32_t node, std::string_view fact, std::uint64_t number) {
     trace_.fold(broker::hash_text(fact) ^ number);
-    trace_.line(
-        [&] { return fmt::format("n{}/{} {} {}", node, log(node).incarnation, fact, number); });
+    trace_.line([&] { return fmt::format("{} {} {}", name_of(node), fact, number); });
 }
 
 void ReportedLogs::moment(std::uint32_t node, Change change) const {
@@ -52,6 +60,7 @@ void ReportedLogs::moment(std::uint32_t node, Change change) const {
         observer->on_moment({.change = change,
                              .node = node,
                              .incarnation = own.incarnation,
+                             .partition = of_.log,
                              .term = own.term,
                              .committed = own.committed,
                              .synced = own.stored,
@@ -66,12 +75,14 @@ void ReportedLogs::rungs(std::uint32_t node, const ReportedLog& of, Step step, s
         return;
     }
     for (std::uint64_t index = std::max(after, of.start) + 1; index <= last; ++index) {
-        if (const ReportedLog::Entry& entry = of.at(index); entry.message) {
-            observer->on_rung(*entry.message, {.step = step,
-                                               .node = node,
-                                               .incarnation = of.incarnation,
-                                               .index = index,
-                                               .term = entry.term});
+        const ReportedLog::Entry& entry = of.at(index);
+        for (const reports::TracedMessage& message : entry.messages) {
+            observer->on_rung(message, {.step = step,
+                                        .node = node,
+                                        .incarnation = of.incarnation,
+                                        .partition = of_.log,
+                                        .index = index,
+                                        .term = entry.term});
         }
     }
 }
@@ -83,7 +94,9 @@ void ReportedLogs::on_start(std::uint32_t node, std::uint32_t incarnation) {
     }
     own = empty_log(logs_.size());
     own.incarnation = incarnation;
-    moment(node, Change::started);
+    if (of_.log == 0) {  // the first log tells of the process
+        moment(node, Change::started);
+    }
     moment(node, Change::opened);
 }
 
@@ -97,7 +110,7 @@ void ReportedLogs::on_recovered(std::uint32_t node) {
     }
     rungs(node, before, Step::lost, kept, before.last());
     std::uint64_t const missing = std::min(kept, own.last()) + 1;
-    require(violations_, "R24.lost", before.stored < missing, entry_of(node, missing),
+    require("R24.lost", before.stored < missing, node, missing,
             "had stored its log up to entry {}, and recovered it without entry {}", before.stored,
             missing);
     moment(node, Change::serving);
@@ -105,7 +118,9 @@ void ReportedLogs::on_recovered(std::uint32_t node) {
 
 void ReportedLogs::on_down(std::uint32_t node, Change how) {
     logs_[node - 1].leads = false;
-    moment(node, how);
+    if (of_.log == 0) {
+        moment(node, how);
+    }
 }
 
 void ReportedLogs::leads(std::uint32_t node, std::uint64_t term) {
@@ -117,10 +132,10 @@ void ReportedLogs::leads(std::uint32_t node, std::uint64_t term) {
     note(node, "leads in term", term);
     own.leads = true;
     std::uint32_t const first = leaders_.emplace(term, node).first->second;
-    require(violations_, "R1", first == node, node, "leads in term {}, as n{} did", term, first);
+    require("R1", first == node, node, 0, "leads in term {}, as n{} did", term, first);
     for (const auto& [index, commit] : std::views::reverse(committed_)) {
         if (commit.in_term <= term) {
-            require(violations_, "R4", own.covers(index, commit.term), entry_of(node, index),
+            require("R4", own.covers(index, commit.term), node, index,
                     "leads in term {} without entry {} of term {}, which was committed in term {}",
                     term, index, commit.term, commit.in_term);
             break;
@@ -130,17 +145,17 @@ void ReportedLogs::leads(std::uint32_t node, std::uint64_t term) {
         former_leader_ = std::exchange(last_leader_, node);
     }
     moment(node, Change::became_leader);
-    announce_("leader_elected", node);
+    of_.announce("leader_elected", node);
 }
 
 void ReportedLogs::follows(std::uint32_t node, std::uint64_t term) {
     ReportedLog& own = logs_[node - 1];
-    require(violations_, "R9.term", term >= own.term, node, "goes back from term {} to term {}",
-            own.term, term);
+    require("R9.term", term >= own.term, node, 0, "goes back from term {} to term {}", own.term,
+            term);
     if (std::exchange(own.leads, false)) {
         note(node, "steps down in term", own.term);
         moment(node, Change::stepped_down);
-        announce_("leader_stepped_down", node);
+        of_.announce("leader_stepped_down", node);
     }
     own.term = term;
 }
@@ -154,7 +169,7 @@ void ReportedLogs::check_identity(std::uint32_t node, std::uint64_t index, std::
         known.content == found.content && known.previous_term == found.previous_term;
     // A node may write another entry in place of one that it alone had, and lost in a crash.
     std::uint32_t const others = known.held_by & ~(1U << node);
-    require(violations_, "R3", is_same || others == 0, entry_of(node, index),
+    require("R3", is_same || others == 0, node, index,
             "has an entry {} of term {} that differs from that of n{} in {}", index, term,
             std::countr_zero(others),
             known.content == found.content ? "the term before it" : "its content");
@@ -167,19 +182,20 @@ void ReportedLogs::check_identity(std::uint32_t node, std::uint64_t index, std::
 void ReportedLogs::appended(std::uint32_t node, std::uint64_t index, std::uint64_t term,
                             std::string_view data) {
     ReportedLog& own = logs_[node - 1];
-    trace_.line([&] {
-        return fmt::format("n{}/{} appends entry {} of term {}", node, own.incarnation, index,
-                           term);
-    });
-    if (!require(violations_, "R14.gap", index == own.last() + 1, node,
+    trace_.line(
+        [&] { return fmt::format("{} appends entry {} of term {}", name_of(node), index, term); });
+    if (!require("R14.gap", index == own.last() + 1, node, 0,
                  "appends entry {} to a log that ends with entry {}", index, own.last())) {
         return;
     }
-    require(violations_, "R14.term", term >= own.term_at(index - 1), entry_of(node, index),
+    require("R14.term", term >= own.term_at(index - 1), node, index,
             "appends entry {} of term {} after one of term {}", index, term,
             own.term_at(index - 1));
     check_identity(node, index, term, data);
-    own.entries.push_back({term, values_.find(data)});
+    own.entries.push_back({term, {}});
+    if (trace_.observer() != nullptr) {
+        own.entries.back().messages = of_.messages_in(data);
+    }
     rungs(node, own, Step::appended, index - 1, index);
 }
 
@@ -194,7 +210,7 @@ void ReportedLogs::truncated(std::uint32_t node, std::uint64_t index) {
     bool const is_owed = commit != committed_.end() && index <= own.stored &&
                          own.covers(index, commit->second.term) &&
                          commit->second.in_term <= own.term;
-    require(violations_, "R13", index > own.committed && !is_owed, entry_of(node, index),
+    require("R13", index > own.committed && !is_owed, node, index,
             "truncates entry {}, which is committed", index);
     std::uint64_t const kept = std::max(index, own.start + 1) - 1;
     rungs(node, own, Step::truncated, kept, own.last());
@@ -202,7 +218,7 @@ void ReportedLogs::truncated(std::uint32_t node, std::uint64_t index) {
     own.stored = std::min(own.stored, kept);
     own.committed = std::min(own.committed, kept);
     own.applied = std::min(own.applied, kept);
-    announce_("log_truncated", node);
+    of_.announce("log_truncated", node);
 }
 
 void ReportedLogs::snapshot(std::uint32_t node, std::uint64_t index, std::uint64_t term) {
@@ -212,7 +228,7 @@ void ReportedLogs::snapshot(std::uint32_t node, std::uint64_t index, std::uint64
     }
     note(node, "has a snapshot up to entry", index);
     if (auto const commit = committed_.find(index); commit != committed_.end()) {
-        require(violations_, "R22", commit->second.term == term, entry_of(node, index),
+        require("R22", commit->second.term == term, node, index,
                 "has a snapshot at entry {} of term {}; the committed one is of term {}", index,
                 term, commit->second.term);
     }
@@ -220,15 +236,15 @@ void ReportedLogs::snapshot(std::uint32_t node, std::uint64_t index, std::uint64
         committed(node, std::max(own.committed, index));
         own.entries.erase(own.entries.begin(),
                           own.entries.begin() + static_cast<std::ptrdiff_t>(index - own.start));
-        announce_("log_compacted", node);
+        of_.announce("log_compacted", node);
     } else {
-        require(violations_, "R23", !own.leads, node, "installs a snapshot while it leads");
+        require("R23", !own.leads, node, 0, "installs a snapshot while it leads");
         own.entries.clear();
         own.stored = 0;
         own.committed = index;
         own.applied = std::min(own.applied, index);
         if (own.is_recovered) {
-            announce_("snapshot_installed", node);
+            of_.announce("snapshot_installed", node);
         }
     }
     own.start = index;
@@ -238,7 +254,7 @@ void ReportedLogs::snapshot(std::uint32_t node, std::uint64_t index, std::uint64
 void ReportedLogs::stored(std::uint32_t node, std::uint64_t index) {
     ReportedLog& own = logs_[node - 1];
     reports_stores_ = true;
-    if (!require(violations_, "R15.stored", index <= own.last(), node,
+    if (!require("R15.stored", index <= own.last(), node, 0,
                  "has stored entry {} of a log that ends with entry {}", index, own.last()) ||
         index <= own.stored) {
         return;
@@ -261,7 +277,7 @@ void ReportedLogs::check_quorum(std::uint32_t node, std::uint64_t index) {
     std::size_t const voters = own.members.voters.size();
     auto const copies = static_cast<std::size_t>(std::ranges::count_if(
         own.members.voters, [=](sys::NodeId voter) { return (stored_by >> voter & 1U) != 0; }));
-    require(violations_, "R7.quorum", 2 * copies > voters, entry_of(node, index),
+    require("R7.quorum", 2 * copies > voters, node, index,
             "commits entry {} in term {}, which {} of {} voters have stored", index, own.term,
             copies, voters);
 }
@@ -269,9 +285,9 @@ void ReportedLogs::check_quorum(std::uint32_t node, std::uint64_t index) {
 void ReportedLogs::committed(std::uint32_t node, std::uint64_t index) {
     ReportedLog& own = logs_[node - 1];
     committers_ |= 1U << node;
-    require(violations_, "R9.commit", index >= own.committed, node,
-            "goes back from commit index {} to {}", own.committed, index);
-    if (!require(violations_, "R15.commit", index <= own.last(), node,
+    require("R9.commit", index >= own.committed, node, 0, "goes back from commit index {} to {}",
+            own.committed, index);
+    if (!require("R15.commit", index <= own.last(), node, 0,
                  "commits entry {} of a log that ends with entry {}", index, own.last()) ||
         index <= own.committed) {
         return;
@@ -284,22 +300,22 @@ void ReportedLogs::committed(std::uint32_t node, std::uint64_t index) {
         std::uint64_t const term = own.at(next).term;
         const Commit& commit =
             committed_.try_emplace(next, term, std::max(own.term, term)).first->second;
-        require(violations_, "R6", commit.term == term, entry_of(node, next),
+        require("R6", commit.term == term, node, next,
                 "commits entry {} of term {}; the committed one is of term {}", next, term,
                 commit.term);
     }
     rungs(node, own, Step::committed, own.committed, index);
     own.committed = index;
     moment(node, Change::committed);
-    announce_("raft_committed", node);
+    of_.announce("raft_committed", node);
 }
 
 void ReportedLogs::applied(std::uint32_t node, std::uint64_t index) {
     ReportedLog& own = logs_[node - 1];
     trace_.fold(index);
-    require(violations_, "R5.order", index > own.applied, entry_of(node, index),
-            "applies entry {} after entry {}", index, own.applied);
-    require(violations_, "R5.uncommitted", index <= own.committed, entry_of(node, index),
+    require("R5.order", index > own.applied, node, index, "applies entry {} after entry {}", index,
+            own.applied);
+    require("R5.uncommitted", index <= own.committed, node, index,
             "applies entry {}, and has committed up to entry {}", index, own.committed);
     own.applied = index;
 }
@@ -310,9 +326,8 @@ void ReportedLogs::members(std::uint32_t node, sys::Members members) {
     std::ranges::sort(members.learners);
     if (members.voters != own.members.voters || members.learners != own.members.learners) {
         trace_.line([&] {
-            return fmt::format("n{}/{} has the voters [{}] and the learners [{}]", node,
-                               own.incarnation, fmt::join(members.voters, " "),
-                               fmt::join(members.learners, " "));
+            return fmt::format("{} has the voters [{}] and the learners [{}]", name_of(node),
+                               fmt::join(members.voters, " "), fmt::join(members.learners, " "));
         });
         own.members = std::move(members);
     }

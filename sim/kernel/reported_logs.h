@@ -1,5 +1,5 @@
-// ReportedLogs: the logs of all nodes as they report them, and the general rules of a replicated
-// log.
+// ReportedLogs: the copies of one log as the nodes report them, and the general rules of a
+// replicated log.
 //
 // It believes each fact about the node that reports it, and checks it against the other nodes, and
 // against what this node reported before a crash. Nodes count from 1.
@@ -7,8 +7,7 @@
 
 #include "reports/diagnosis/timeline.h"
 #include "sim/engine/trace.h"
-#include "sim/kernel/values.h"
-#include "sim/rules/violation.h"
+#include "sim/rules/report.h"
 #include "systems/system.h"
 
 #include <cstdint>
@@ -16,6 +15,7 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -25,7 +25,7 @@ namespace brokersim {
 struct ReportedLog {
     struct Entry {
         std::uint64_t term = 0;
-        std::optional<reports::TracedMessage> message;
+        std::vector<reports::TracedMessage> messages;  // only in a run with an observer
     };
 
     std::uint32_t incarnation = 0;
@@ -55,10 +55,14 @@ struct ReportedLog {
 
 class ReportedLogs {
 public:
-    /// Receives the events for which faults may wait, such as "leader_elected".
-    using Announce = std::function<void(std::string_view event, std::uint32_t node)>;
-    ReportedLogs(std::uint32_t nodes, const Values& values, Violations& violations, Trace& trace,
-                 Announce announce);
+    struct Of {
+        sys::LogId log = 0;
+        std::string label;  // for texts; empty if the system has only this log
+        /// Receives the events for which faults may wait, such as "leader_elected".
+        std::function<void(std::string_view event, std::uint32_t node)> announce;
+        std::function<std::vector<reports::TracedMessage>(std::string_view data)> messages_in;
+    };
+    ReportedLogs(std::uint32_t nodes, Of of, Violations& violations, Trace& trace);
 
     void on_start(std::uint32_t node, std::uint32_t incarnation);
     /// The start has returned, so the node has reported all that it recovered.
@@ -105,6 +109,12 @@ private:
         std::uint64_t in_term = 0;  // of the node that reported it first
     };
 
+    /// As brokersim::require(), for the entry `index` of this log; 0: no entry.
+    template <class... Arguments>
+    bool require(RuleId id, bool holds, std::uint32_t node, std::uint64_t index,
+                 fmt::format_string<const Arguments&...> predicate, const Arguments&... arguments);
+    /// "n1/2", and the label of the log.
+    [[nodiscard]] std::string name_of(std::uint32_t node) const;
     void check_identity(std::uint32_t node, std::uint64_t index, std::uint64_t term,
                         std::string_view data);
     void check_quorum(std::uint32_t node, std::uint64_t index);
@@ -115,10 +125,9 @@ private:
     void rungs(std::uint32_t node, const ReportedLog& log, reports::Step step, std::uint64_t after,
                std::uint64_t last) const;
 
-    const Values& values_;
+    Of of_;
     Violations& violations_;
     Trace& trace_;
-    Announce announce_;
     std::vector<ReportedLog> logs_;
     std::vector<ReportedLog> before_crash_;  // of the last process of each node that recovered
     std::map<std::pair<std::uint64_t, std::uint64_t>, Identity> identities_;  // by index and term

@@ -16,31 +16,42 @@ constexpr Duration rare_after{500'000'000};
 
 }  // namespace
 
-Simulation::Simulation(const RunConfig& config, Trace& trace, const Branch& branch, RunWatch* watch)
-    : EventLoop{config, log_clients_of(config), trace, branch, watch},
-      model_{config.brokers, values_, violations_, trace,
-             [this](std::string_view event, std::uint32_t node) { announce(event, node); }},
-      run_{context(), *config.system, model_, violations_,
-           [this](std::string_view event, std::uint32_t node) { announce(event, node); }},
-      nodes_{run_, faults_, history_, *this},
-      view_{run_, nodes_},
-      clients_{run_, nodes_, values_, history_},
+Simulation::Simulation(const RunConfig& config, Trace& trace, const SystemClients::Kind& clients,
+                       const Branch& branch, RunWatch* watch)
+    : EventLoop{config, clients.count(config), trace, branch, watch},
+      run_{context(), *config.system, logs_,
+           clients_,  violations_,    std::bind_front(&Simulation::announce, this)},
+      clients_{clients.make(run_, nodes_)},
+      nodes_{run_, faults_, *this},
       faults_{config.plan,
               config.limits,
               config.seed,
-              FaultReach{view_, nodes_, nodes_.machines(), nodes_, admin_, clients_, network_,
-                         scheduler_, &make_general_fault},
+              FaultReach{view_, nodes_, nodes_.machines(), nodes_, admin_, clients_->for_faults(),
+                         network_, scheduler_, &make_general_fault},
               trace,
               [this](std::string_view event, std::uint32_t host, std::string_view fault) {
-                  tell(event, host, fault);
+                  tell(event, host, fault, {});
               }},
-      workload_{run_, clients_, admin_, faults_,
-                [this](std::string_view step) { tell("step_done", 0, step); }} {}
+      workload_{run_, clients_->for_workload(), admin_, faults_,
+                [this](std::string_view step) { tell("step_done", 0, step, {}); }} {}
+
+std::deque<ReportedLogs> Simulation::make_logs() {
+    std::vector<std::string> const labels = log_labels(config_);
+    std::deque<ReportedLogs> logs;
+    for (sys::LogId log = 0; log < labels.size(); ++log) {
+        ReportedLogs::Of of{
+            log, labels.size() > 1 ? labels[log] : "",
+            [this, log](std::string_view event, sys::NodeId node) { announce(event, node, log); },
+            [this, log](std::string_view data) { return clients_->messages_in(data, log); }};
+        logs.emplace_back(config_.brokers, std::move(of), violations_, trace_);
+    }
+    return logs;
+}
 
 Simulation::Driven Simulation::begin() {
-    if (trace_.observer() != nullptr) {
-        trace_.observer()->begin_log(config_.brokers, log_label(config_),
-                                     fmt::format("{:016x}", config_.run_id));
+    if (RunObserver* const observer = trace_.observer()) {
+        observer->begin_logs(config_.brokers, log_labels(config_),
+                             fmt::format("{:016x}", config_.run_id));
     }
     return {violations_, nodes_.machines(), faults_, workload_};
 }
@@ -68,27 +79,31 @@ void Simulation::deliver(const Work& work) {
     } else if (work.kind == WorkKind::datagram) {
         nodes_.on_datagram(work);
     } else {
-        clients_.handle(work);
+        clients_->handle(work);
     }
 }
 
-void Simulation::tell(std::string_view event, std::uint32_t host, std::string_view of) {
-    // A trigger may name the only partition, or none.
-    for (std::optional<std::uint32_t> const partition : {std::optional<std::uint32_t>{}, {0}}) {
-        faults_.on_event(event, host, 1, of, partition);
-        workload_.on_event(event, host, 1, of, partition);
+void Simulation::tell(std::string_view event, std::uint32_t host, std::string_view of,
+                      std::optional<sys::LogId> log) {
+    auto const tell_for = [&](std::optional<sys::LogId> named) {  // the log that a trigger names
+        faults_.on_event(event, host, 1, of, named);
+        workload_.on_event(event, host, 1, of, named);
+    };
+    tell_for({});
+    for (sys::LogId one = log.value_or(0); one < (log ? *log + 1 : logs_.size()); ++one) {
+        tell_for(one);
     }
 }
 
-void Simulation::announce(std::string_view event, std::uint32_t node) {
+void Simulation::announce(std::string_view event, sys::NodeId node, std::optional<sys::LogId> log) {
     if (event == "leader_elected") {
-        admin_.on_leader(node - 1);
-        faults_.on_leader(node - 1, 0);
+        admin_.on_leader(node - 1, *log);
+        faults_.on_leader(node - 1, *log);
     }
-    tell(event, node - 1);
+    tell(event, node - 1, {}, log);
     auto last = reached_.find(event);
     if (last == reached_.end() || run_.now() - last->second >= rare_after) {
-        tell(rare_probe_event, node - 1);
+        tell(rare_probe_event, node - 1, {}, log);
         last = reached_.emplace(event, Time{}).first;
     }
     last->second = run_.now();
@@ -111,7 +126,7 @@ std::optional<Duration> Simulation::advance() {
 void Simulation::heal() {
     faults_.end();
     network_.lift_all();
-    clients_.stop();
+    clients_->stop();
     Time calm = run_.now();
     for (std::uint32_t host = 0; host < run_.config.brokers; ++host) {
         Machine& machine = nodes_[host].host;

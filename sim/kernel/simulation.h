@@ -1,7 +1,6 @@
 // Simulation: one run of a system (systems/system.h), from empty disks to a complete history.
 #pragma once
 
-#include "reports/history/history.h"
 #include "sim/faults/fault_engine.h"
 #include "sim/kernel/event_loop.h"
 #include "sim/kernel/log_clients.h"
@@ -21,7 +20,8 @@ namespace brokersim {
 class Simulation final : public EventLoop {
 public:
     /// `config` must name a system, and outlive the run. watch: may be nullptr.
-    Simulation(const RunConfig& config, Trace& trace, const Branch& branch = {},
+    Simulation(const RunConfig& config, Trace& trace,
+               const SystemClients::Kind& clients = LogClients::kind, const Branch& branch = {},
                RunWatch* watch = nullptr);
 
     [[nodiscard]] const std::optional<Unrecovered>& standstill() const {
@@ -30,8 +30,8 @@ public:
     [[nodiscard]] const Violations& violations() const { return violations_; }
     [[nodiscard]] const FaultEngine& faults() const { return faults_; }
     [[nodiscard]] const Workload& workload() const { return workload_; }
-    [[nodiscard]] const LogClients& clients() const { return clients_; }
-    [[nodiscard]] reports::History& history() { return history_; }
+    [[nodiscard]] SystemClients& clients() const { return *clients_; }
+    [[nodiscard]] bool is_drained() const { return recovery_.is_drained(); }
     /// The probes and events that have occurred, with the last time of each.
     [[nodiscard]] const std::map<std::string, Time, std::less<>>& reached() const {
         return reached_;
@@ -42,26 +42,27 @@ private:
     void deliver(const Work& work) override;
     void after_event() override;
     bool makes_progress() override;
-    void begin_run() override { clients_.begin(); }
+    void begin_run() override { clients_->begin(); }
     void heal() override;
     std::optional<Duration> advance() override;
-    void finish(End /*how*/, Phase /*reached*/) override { clients_.finish(); }
+    void finish(End /*how*/, Phase /*reached*/) override { clients_->finish(); }
 
-    void tell(std::string_view event, std::uint32_t host, std::string_view of = {});
-    void announce(std::string_view event, std::uint32_t node);
+    [[nodiscard]] std::deque<ReportedLogs> make_logs();
+    /// log: empty if the event is of the whole node.
+    void tell(std::string_view event, std::uint32_t host, std::string_view of,
+              std::optional<sys::LogId> log);
+    void announce(std::string_view event, sys::NodeId node, std::optional<sys::LogId> log);
 
-    reports::History history_;
     Violations violations_;
-    Values values_;
-    ReportedLogs model_;
+    std::deque<ReportedLogs> logs_ = make_logs();
     SystemContext run_;
+    std::unique_ptr<SystemClients> clients_;
     SystemNodes nodes_;
-    SystemView view_;
+    SystemView view_{run_, nodes_};
     SystemAdmin admin_{run_, nodes_};
-    LogClients clients_;
     FaultEngine faults_;
     Workload workload_;
-    RecoveryCheck recovery_{run_, clients_};
+    RecoveryCheck recovery_{run_};
 
     std::map<std::string, Time, std::less<>> reached_;
     Time instant_;                     // the virtual time at the last makes_progress()

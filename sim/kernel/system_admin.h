@@ -6,21 +6,19 @@
 
 namespace brokersim {
 
-/// A system has one log, which no fault creates or deletes.
+/// No fault creates or deletes a log of a system.
 class SystemAdmin final : public TopicControl {
 public:
-    SystemAdmin(const SystemContext& run, SystemNodes& nodes) : run_{run}, nodes_{nodes} {}
+    SystemAdmin(const SystemContext& run, SystemNodes& nodes);
 
     /// Call when a node has become the leader.
-    void on_leader(std::uint32_t host);
+    void on_leader(std::uint32_t host, sys::LogId log);
 
     [[nodiscard]] const std::vector<std::uint32_t>& existing_partitions() const override {
         return partitions_;
     }
-    [[nodiscard]] std::vector<std::uint32_t> existing_topics() const override { return {0}; }
-    [[nodiscard]] std::vector<std::uint32_t> partitions_of(std::uint32_t) const override {
-        return partitions_;
-    }
+    [[nodiscard]] std::vector<std::uint32_t> existing_topics() const override;
+    [[nodiscard]] std::vector<std::uint32_t> partitions_of(std::uint32_t topic) const override;
     [[nodiscard]] std::optional<std::uint32_t> topic_named(std::string_view) const override {
         return std::nullopt;
     }
@@ -34,8 +32,9 @@ public:
 private:
     const SystemContext& run_;
     SystemNodes& nodes_;
-    std::vector<std::uint32_t> partitions_ = {0};
-    std::optional<std::uint32_t> successor_;  // of the last transfer that a leader has accepted
+    std::vector<std::uint32_t> partitions_;
+    /// By log: the target of the last transfer that a leader has accepted.
+    std::vector<std::optional<std::uint32_t>> successors_;
 };
 
 }  // namespace brokersim

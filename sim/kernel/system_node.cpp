@@ -12,7 +12,18 @@ namespace {
 
 /// A loop that calls its machine ends by this count, which is the same in every replay.
 constexpr std::uint64_t calls_in_step_max = 1'000'000;
+
 }  // namespace
+
+std::vector<std::string> log_labels(const RunConfig& config) {
+    std::vector<std::string> labels;
+    for (const broker::TopicConfig& topic : config.topics) {
+        for (std::uint32_t partition = 0; partition < topic.partitions; ++partition) {
+            labels.push_back(fmt::format("{}/{}", topic.name, partition));
+        }
+    }
+    return labels;
+}
 
 SystemNode::SystemNode(const HostSpec& spec, const SystemContext& run, FaultEngine& faults,
                        DiskWatcher& watcher)
@@ -22,6 +33,9 @@ SystemNode::SystemNode(const HostSpec& spec, const SystemContext& run, FaultEngi
     host.disk = std::make_unique<VirtualDisk>(
         spec.seed, spec.number, *host.schedule, watcher,
         DiskSpec{.traits = traits_of(drawn.profile), .sector = drawn.sector});
+    for (ReportedLogs& log : run.logs) {
+        facts_.emplace_back(*this, log);
+    }
 }
 
 bool SystemNode::takes_call() {
@@ -36,6 +50,19 @@ bool SystemNode::allows(bool is_allowed, std::string_view call, std::string_view
         broken("interface", fmt::format("{}() cannot take {}", call, argument));
     }
     return is_allowed;
+}
+
+std::vector<sys::Topic> SystemNode::topics() const {
+    std::vector<sys::Topic> topics;
+    for (const broker::TopicConfig& topic : run_.config.topics) {
+        topics.push_back({topic.name, topic.partitions});
+    }
+    return topics;
+}
+
+sys::Facts& SystemNode::facts(sys::LogId log) {
+    return facts_[log < facts_.size() || allows(false, "facts", fmt::format("log {}", log)) ? log
+                                                                                            : 0];
 }
 
 std::int64_t SystemNode::setting(std::string_view name) {
@@ -81,6 +108,18 @@ void SystemNode::send(sys::NodeId to, std::string_view message) {
     }
 }
 
+void SystemNode::respond(sys::ConnectionId connection, std::string_view frame) {
+    if (takes_call()) {
+        run_.clients->respond(*this, connection, frame);
+    }
+}
+
+void SystemNode::close(sys::ConnectionId connection) {
+    if (takes_call()) {
+        run_.clients->close(*this, connection);
+    }
+}
+
 void SystemNode::add_answer(std::function<void()> send) {
     outgoing.push_back(
         {.disk_ops = host.disk->operations().submitted(), .answer = std::move(send)});
@@ -108,7 +147,7 @@ void SystemNode::reached(std::string_view probe) {
         allows(std::ranges::contains(run_.system.probes, probe), "reached", probe)) {
         run_.trace.line(
             [&] { return fmt::format("n{}/{} reaches {}", id(), host.incarnation, probe); });
-        run_.announce(qualified(run_.system, probe), host.number);
+        run_.announce(qualified(run_.system, probe), host.number, {});
     }
 }
 

@@ -10,6 +10,7 @@
 #include "sim/kernel/node_facts.h"
 #include "sim/kernel/reported_logs.h"
 #include "sim/kernel/run_context.h"
+#include "sim/kernel/system_clients.h"
 #include "systems/system.h"
 
 #include <any>
@@ -26,11 +27,17 @@ namespace brokersim {
 /// What the nodes of a run share.
 struct SystemContext : RunContext {
     const sys::Description& system;
-    ReportedLogs& model;
+    std::deque<ReportedLogs>& logs;
+    const std::unique_ptr<SystemClients>& clients;
     Violations& violations;
-    ReportedLogs::Announce announce;
+    /// Passes on an event for which faults may wait. log: empty if it is of the whole node.
+    std::function<void(std::string_view event, sys::NodeId node, std::optional<sys::LogId> log)>
+        announce;
     mutable std::any shared = {};  // sys::Machine::shared()
 };
+
+/// The names of the logs in histories, reports and the targets of faults: "orders/0".
+std::vector<std::string> log_labels(const RunConfig& config);
 
 /// A datagram, or the answer to a client.
 struct Outgoing {
@@ -87,6 +94,7 @@ public:
     // sys::Machine
     [[nodiscard]] sys::NodeId id() const override { return host.number; }
     [[nodiscard]] std::uint32_t nodes() const override { return run_.config.brokers; }
+    [[nodiscard]] std::vector<sys::Topic> topics() const override;
     std::int64_t setting(std::string_view name) override;
     sys::Duration now() override;
     sys::Duration wall_time() override;
@@ -94,9 +102,11 @@ public:
     void cancel(sys::TimerId timer) override;
     std::uint64_t random(std::uint64_t bound) override;
     void send(sys::NodeId to, std::string_view message) override;
+    void respond(sys::ConnectionId connection, std::string_view frame) override;
+    void close(sys::ConnectionId connection) override;
     sys::Disk& disk() override { return disk_; }
     void exit(std::string_view why) override;
-    sys::Facts& facts() override { return facts_; }
+    sys::Facts& facts(sys::LogId log) override;
     void broken(std::string_view rule, std::string_view text) override;
     std::any& shared() override { return run_.shared; }
     void reached(std::string_view probe) override;
@@ -106,7 +116,7 @@ private:
     const SystemContext& run_;
     broker::Random random_;
     NodeDisk disk_{*this, run_.trace};
-    NodeFacts facts_{*this, run_.model};
+    std::deque<NodeFacts> facts_;  // by log
     sys::TimerId last_timer_ = 0;
 };
 

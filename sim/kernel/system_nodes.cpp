@@ -40,11 +40,9 @@ std::string indented(std::string_view lines) {
 
 }  // namespace
 
-SystemNodes::SystemNodes(const SystemContext& run, FaultEngine& faults, reports::History& history,
-                         EventHandler& handler)
+SystemNodes::SystemNodes(const SystemContext& run, FaultEngine& faults, EventHandler& handler)
     : run_{run},
       faults_{faults},
-      history_{history},
       handler_{handler},
       nodes_{nodes_of(run, faults, watcher_)},
       machines_{run, std::views::transform(nodes_, &SystemNode::host), faults, handler},
@@ -147,8 +145,10 @@ bool SystemNodes::apply_step(SystemNode& node, std::uint64_t submitted) {
         return false;
     }
     if (!node.fiber.waits() && !std::exchange(node.life.is_serving, true)) {
-        run_.model.on_recovered(host.number);
-        run_.announce("node_recovered", host.number);
+        for (ReportedLogs& log : run_.logs) {
+            log.on_recovered(host.number);
+        }
+        run_.announce("node_recovered", host.number, {});
     }
     return true;
 }
@@ -261,10 +261,12 @@ bool SystemNodes::start(std::uint32_t index) {
     run_.violations.incarnation(host.number, ++host.incarnation);
     run_.trace.line([&] { return fmt::format("n{}/{} start", host.number, host.incarnation); });
     if (host.incarnation > 1) {
-        history_.restart(run_.now_ns(), host.number, reports::Disk::kept);
+        run_.clients->history().restart(run_.now_ns(), host.number, reports::Disk::kept);
     }
-    run_.model.on_start(host.number, host.incarnation);
-    run_.announce("node_up", host.number);
+    for (ReportedLogs& log : run_.logs) {
+        log.on_start(host.number, host.incarnation);
+    }
+    run_.announce("node_up", host.number, {});
     node.life.is_alive = true;
     // The fault that starts it may be in the middle of its own work, so the first step comes later.
     node.after({}, [this, &node] {
@@ -304,7 +306,9 @@ bool SystemNodes::crash(std::uint32_t index, CrashKind kind, CrashShape shape) {
     bool const power = kind == CrashKind::power;
     if (node.host.state == HostState::down && power && node.host.incarnation > 0) {
         lose_power(node, shape);  // the process is gone already
-        run_.model.on_down(node.id(), Change::lost_power);
+        for (ReportedLogs& log : run_.logs) {
+            log.on_down(node.id(), Change::lost_power);
+        }
         return true;
     }
     if (!node.host.up()) {
@@ -340,14 +344,17 @@ void SystemNodes::end(SystemNode& node, Change how, CrashShape shape) {
         run_.trace.line(
             [&] { return fmt::format("n{}/{} process ends", node.id(), host.incarnation); });
     }
-    history_.crash(run_.now_ns(), host.number, power ? reports::Disk::lost : reports::Disk::kept);
-    run_.model.on_down(host.number, how);
+    run_.clients->history().crash(run_.now_ns(), host.number,
+                                  power ? reports::Disk::lost : reports::Disk::kept);
+    for (ReportedLogs& log : run_.logs) {
+        log.on_down(host.number, how);
+    }
     for (const Work& work : std::exchange(node.waiting, {})) {
         handler_.handle(work);
     }
     machines_.resume(host);
     faults_.on_host_down(host.index());
-    run_.announce("node_down", host.number);
+    run_.announce("node_down", host.number, {});
 }
 
 void SystemNodes::destroy(SystemNode& node) {

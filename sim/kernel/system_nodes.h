@@ -1,7 +1,6 @@
 // SystemNodes: starts, steps, stops and crashes the processes of a system.
 #pragma once
 
-#include "reports/history/history.h"
 #include "sim/devices/disk_watcher.h"
 #include "sim/faults/disk_control.h"
 #include "sim/faults/process_control.h"
@@ -16,8 +15,7 @@ namespace brokersim {
 class SystemNodes final : public ProcessControl, public DiskControl {
 public:
     /// handler: receives the events that had to wait.
-    SystemNodes(const SystemContext& run, FaultEngine& faults, reports::History& history,
-                EventHandler& handler);
+    SystemNodes(const SystemContext& run, FaultEngine& faults, EventHandler& handler);
     ~SystemNodes() override;
 
     [[nodiscard]] SystemNode& operator[](std::uint32_t host) { return nodes_[host]; }
@@ -63,7 +61,6 @@ private:
 
     const SystemContext& run_;
     FaultEngine& faults_;
-    reports::History& history_;
     EventHandler& handler_;
     MishapGuard guard_;
     NullDiskWatcher watcher_;

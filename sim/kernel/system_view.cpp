@@ -25,7 +25,6 @@ std::uint32_t SystemView::in_flight(std::uint32_t host, std::uint32_t kinds) con
         return 0;
     }
     const DiskOperations& operations = machine(host).disk->operations();
-    const ReportedLog& log = run_.model.log(host + 1);
     std::uint32_t found = 0;
     auto const add = [&](ArmOn work, bool is_in_flight) {
         found |= is_in_flight ? bit_of(work) : 0;
@@ -37,28 +36,31 @@ std::uint32_t SystemView::in_flight(std::uint32_t host, std::uint32_t kinds) con
     add(ArmOn::queued_request, nodes_[host].life.open_requests > 0);
     add(ArmOn::recovery, !is_serving(host));
     add(ArmOn::shutdown, machine(host).running.stopping);
-    add(ArmOn::unsent_ack, log.leads && log.stored > log.committed);
-    add(ArmOn::replication,
-        log.leads && std::ranges::any_of(log.members.voters, [&](sys::NodeId voter) {
-            return voter != host + 1 && run_.model.log(voter).stored < log.last();
-        }));
+    for (const ReportedLogs& copies : run_.logs) {
+        const ReportedLog& log = copies.log(host + 1);
+        add(ArmOn::unsent_ack, log.leads && log.stored > log.committed);
+        add(ArmOn::replication,
+            log.leads && std::ranges::any_of(log.members.voters, [&](sys::NodeId voter) {
+                return voter != host + 1 && copies.log(voter).stored < log.last();
+            }));
+    }
     return found & kinds;
 }
 
-std::optional<std::uint32_t> SystemView::leader_of(std::uint32_t /*partition*/) const {
-    return run_.model.leader().transform([](std::uint32_t node) { return node - 1; });
+std::optional<std::uint32_t> SystemView::leader_of(std::uint32_t partition) const {
+    return run_.logs[partition].leader().transform([](std::uint32_t node) { return node - 1; });
 }
 
-std::vector<std::uint32_t> SystemView::voters_of(std::uint32_t /*partition*/) const {
-    return hosts_of(run_.model.members().voters);
+std::vector<std::uint32_t> SystemView::voters_of(std::uint32_t partition) const {
+    return hosts_of(run_.logs[partition].members().voters);
 }
 
 std::vector<std::uint32_t> SystemView::hosts_in_role(TargetKind role,
                                                      std::uint32_t partition) const {
     if (role == TargetKind::learner) {
-        return hosts_of(run_.model.members().learners);
+        return hosts_of(run_.logs[partition].members().learners);
     }
-    if (std::optional<std::uint32_t> const former = run_.model.former_leader();
+    if (std::optional<std::uint32_t> const former = run_.logs[partition].former_leader();
         former && role == TargetKind::former_leader) {
         return {*former - 1};
     }
@@ -69,16 +71,17 @@ std::vector<std::uint32_t> SystemView::hosts_in_role(TargetKind role,
     if (role != TargetKind::lagging || !leader || followers.empty()) {
         return {};
     }
-    return {std::ranges::min(
-        followers, {}, [this](std::uint32_t host) { return run_.model.log(host + 1).last(); })};
+    return {std::ranges::min(followers, {}, [&](std::uint32_t host) {
+        return run_.logs[partition].log(host + 1).last();
+    })};
 }
 
-std::optional<ReplicaSet> SystemView::newest_members(std::uint32_t /*partition*/) const {
+std::optional<ReplicaSet> SystemView::newest_members(std::uint32_t partition) const {
     ReplicaSet membership;
-    for (sys::NodeId const voter : run_.model.members().voters) {
+    for (sys::NodeId const voter : run_.logs[partition].members().voters) {
         membership.voters.push_back(member(voter - 1));
     }
-    for (sys::NodeId const learner : run_.model.members().learners) {
+    for (sys::NodeId const learner : run_.logs[partition].members().learners) {
         membership.learners.push_back(member(learner - 1));
     }
     return membership;

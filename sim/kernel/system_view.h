@@ -9,7 +9,7 @@
 
 namespace brokersim {
 
-/// A system has one partition, its log.
+/// Each log of a system is a partition.
 class SystemView final : public ClusterView {
 public:
     SystemView(const SystemContext& run, SystemNodes& nodes);
@@ -38,7 +38,9 @@ public:
         return machine(host).disk->operations().completed();
     }
     [[nodiscard]] std::uint32_t in_flight(std::uint32_t host, std::uint32_t kinds) const override;
-    [[nodiscard]] std::uint32_t partitions() const override { return 1; }
+    [[nodiscard]] std::uint32_t partitions() const override {
+        return static_cast<std::uint32_t>(run_.logs.size());
+    }
     [[nodiscard]] std::optional<std::uint32_t> leader_of(std::uint32_t partition) const override;
     [[nodiscard]] const std::vector<broker::BrokerId>& replicas_of(std::uint32_t) const override {
         return all_;
@@ -53,7 +55,7 @@ public:
     }
     [[nodiscard]] bool has_new_disk(std::uint32_t) const override { return false; }
     [[nodiscard]] bool may_hold(std::uint32_t, std::uint32_t) const override { return true; }
-    [[nodiscard]] std::optional<ReplicaSet> newest_members(std::uint32_t) const override;
+    [[nodiscard]] std::optional<ReplicaSet> newest_members(std::uint32_t partition) const override;
     [[nodiscard]] Duration largest_election_timeout() const override {
         return Duration{run_.system.timeout.count()};
     }

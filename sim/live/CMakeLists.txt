@@ -13,4 +13,4 @@ brokersim_library(brokersim_live brokersim::live NOT_IN_RUNS SIM_HEADERS
             member_log.cpp member_program.cpp observations.cpp playable.cpp probe_gaps.cpp
             proxies.cpp resend_bounds.cpp settling.cpp shell_command.cpp stretch.cpp
             topic_metadata.cpp vanish_watch.cpp
-    LINK brokersim::harness broker::daemon ${RDKAFKA_LIBRARY})
+    LINK brokersim::harness brokersim::run broker::daemon ${RDKAFKA_LIBRARY})

@@ -2,9 +2,9 @@
 #pragma once
 
 #include "sim/clients/recorder.h"
+#include "sim/clients/setting.h"
 #include "sim/live/earlier_rounds.h"
 #include "sim/live/kafka.h"
-#include "sim/world/setting.h"
 
 #include <cstdint>
 #include <future>

@@ -4,12 +4,12 @@
 // of its own; the code here runs only in the thread of LiveLoop, which calls work().
 #pragma once
 
+#include "sim/clients/setting.h"
 #include "sim/faults/client_control.h"
 #include "sim/kernel/senders.h"
 #include "sim/live/kafka.h"
 #include "sim/live/observations.h"
 #include "sim/world/outcome.h"
-#include "sim/world/setting.h"
 
 #include <cstdint>
 #include <deque>

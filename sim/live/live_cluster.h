@@ -1,11 +1,11 @@
 // LiveCluster: answers what faults, targets and triggers ask about real brokers and partitions.
 #pragma once
 
+#include "sim/clients/setting.h"
 #include "sim/faults/cluster_view.h"
 #include "sim/live/leader_watch.h"
 #include "sim/live/live_hosts.h"
 #include "sim/live/vanish_watch.h"
-#include "sim/world/setting.h"
 
 #include <cstdint>
 #include <functional>

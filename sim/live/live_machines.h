@@ -1,9 +1,9 @@
 // LiveMachines: pauses and resumes the processes of real brokers.
 #pragma once
 
+#include "sim/clients/setting.h"
 #include "sim/faults/machine_control.h"
 #include "sim/live/live_hosts.h"
-#include "sim/world/setting.h"
 
 #include <cstdint>
 

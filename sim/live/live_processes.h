@@ -1,10 +1,10 @@
 // LiveProcesses: starts, stops, kills and watches the processes of real brokers.
 #pragma once
 
+#include "sim/clients/setting.h"
 #include "sim/faults/process_control.h"
 #include "sim/live/live_hosts.h"
 #include "sim/rules/violation.h"
-#include "sim/world/setting.h"
 
 #include <cstdint>
 #include <vector>

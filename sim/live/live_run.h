@@ -4,12 +4,12 @@
 // clients are real. The scheduler holds the pending work, and follows this machine's clock.
 #pragma once
 
+#include "sim/clients/setting.h"
 #include "sim/live/broker_commands.h"
 #include "sim/live/earlier_rounds.h"
 #include "sim/live/playable.h"
 #include "sim/live/send_limit.h"
 #include "sim/run/run.h"
-#include "sim/world/setting.h"
 
 #include <cstdint>
 #include <functional>

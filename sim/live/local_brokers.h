@@ -3,10 +3,10 @@
 #pragma once
 
 #include "broker_core/posix/listener.h"
+#include "sim/clients/setting.h"
 #include "sim/live/broker_process.h"
 #include "sim/live/brokers.h"
 #include "sim/live/proxies.h"
-#include "sim/world/setting.h"
 
 #include <cstdint>
 #include <memory>

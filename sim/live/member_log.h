@@ -2,9 +2,9 @@
 // state that they imply.
 #pragma once
 
+#include "sim/clients/setting.h"
 #include "sim/live/member_link.h"
 #include "sim/live/observations.h"
-#include "sim/world/setting.h"
 
 #include <cstdint>
 #include <map>

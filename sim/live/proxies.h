@@ -7,8 +7,8 @@
 // request. Bytes are never lost while a connection lasts: a cut holds them back, as TCP does.
 #pragma once
 
+#include "sim/clients/setting.h"
 #include "sim/devices/travel_times.h"
-#include "sim/world/setting.h"
 
 #include <cstdint>
 #include <deque>

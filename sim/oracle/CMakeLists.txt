@@ -9,7 +9,7 @@ brokersim_library(brokersim_oracle brokersim::oracle SIM_HEADERS
             groups/rebalance_rules.cpp groups/resumed_groups.cpp groups/rewrite_rule.cpp
             model/leader_lineage.cpp post_mortem/first_difference.cpp
             post_mortem/wrong_answer.cpp
-    LINK brokersim::rules brokersim::clients)
+    LINK brokersim::clients broker::server)
 
 # The table of rules names checkers by their classes, so stream.h includes every header.
 file(GLOB checkers RELATIVE ${PROJECT_SOURCE_DIR} CONFIGURE_DEPENDS invariants/*.h)

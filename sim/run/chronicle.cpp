@@ -83,8 +83,11 @@ void Chronicle::on_instant_fault(std::uint32_t number) {
     fault.end_ns = time_ns_;
 }
 
-void Chronicle::begin_log(std::uint32_t nodes, std::string_view label, std::string_view run) {
-    record_.outline.partitions.push_back({std::string{label}, nodes});
+void Chronicle::begin_logs(std::uint32_t nodes, std::span<const std::string> labels,
+                           std::string_view run) {
+    for (const std::string& label : labels) {
+        record_.outline.partitions.push_back({label, nodes});
+    }
     record_.outline.brokers = nodes;
     record_.outline.run = run;
     record_.outline.shows_storage = false;
@@ -92,7 +95,8 @@ void Chronicle::begin_log(std::uint32_t nodes, std::string_view label, std::stri
 
 void Chronicle::on_moment(const reports::Moment& moment) {
     if (moment.change == Change::committed) {
-        record_.commits.push_back({event_, time_ns_, moment.node, moment.incarnation, 0,
+        record_.commits.push_back({event_, time_ns_, moment.node, moment.incarnation,
+                                   moment.partition,
                                    static_cast<std::uint32_t>(record_.outline.moments.size()),
                                    moment.term, moment.committed, moment.synced, moment.appended});
         return;

@@ -1,5 +1,5 @@
 // Chronicle: writes the phases and faults of a run into a StoryRecord, and what a system reports of
-// its logs and messages. Story adds what it reads from brokers.
+// its logs and messages. ClientStory and Story add what they read from frames and brokers.
 #pragma once
 
 #include "sim/engine/observer.h"
@@ -25,7 +25,8 @@ public:
     void on_fault_over(std::uint32_t number) override;
     void on_cut_off(std::uint32_t number, std::span<const std::uint32_t> nodes) override;
     void on_instant_fault(std::uint32_t number) override;
-    void begin_log(std::uint32_t nodes, std::string_view label, std::string_view run) override;
+    void begin_logs(std::uint32_t nodes, std::span<const std::string> labels,
+                    std::string_view run) override;
     void on_moment(const reports::Moment& moment) override;
     void on_rung(const reports::TracedMessage& message, const reports::Rung& facts) override;
 

@@ -4,6 +4,7 @@
 #include "faults/mutant_table.h"
 #include "reports/diagnosis/explain.h"
 #include "reports/judge/check.h"
+#include "sim/run/linked_broker.h"
 #include "sim/run/needed_faults.h"
 #include "sim/run/play.h"
 
@@ -223,9 +224,9 @@ reports::Timeline timeline_of(const Scenario& scenario, RunResult& result, const
 
 std::pair<RunResult, StoryRecord> play_with_story(const Scenario& scenario, std::uint64_t seed,
                                                   const RunOptions& options, StoryDetail detail) {
-    std::unique_ptr<Chronicle> const story =
-        scenario.system == nullptr ? std::make_unique<Story>(detail, spill_file_for(options))
-                                   : std::make_unique<Chronicle>(spill_file_for(options));
+    std::unique_ptr<ClientStory> const story =
+        scenario.system == nullptr ? linked_broker().story(detail, spill_file_for(options))
+                                   : std::make_unique<ClientStory>(detail, spill_file_for(options));
     RunResult result = play(scenario, seed, options, story.get());
     return {std::move(result), story->take()};
 }

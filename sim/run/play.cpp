@@ -2,11 +2,12 @@
 #include "sim/run/play.h"
 
 #include "reports/history/history_json.h"
+#include "sim/clients/kafka_system.h"
 #include "sim/engine/observer.h"
 #include "sim/kernel/simulation.h"
+#include "sim/run/linked_broker.h"
 #include "sim/run/verdict.h"
 #include "sim/world/free_heap.h"
-#include "sim/world/world.h"
 
 #include <fmt/core.h>
 
@@ -82,20 +83,6 @@ std::shared_ptr<SpillFile> spill_file_for(const RunOptions& options) {
     return options.spilling.file || make_spill_file == nullptr ? options.spilling.file
                                                                : make_spill_file();
 }
-
-namespace {
-
-/// What a run leaves for its verdict, whichever system it has played.
-struct Played {
-    RunOutcome outcome;
-    const Violations& violations;
-    const FaultEngine& faults;
-    reports::History& history;
-    bool is_spilled = false;
-    /// Describes how the clients' own counts differ from the history; empty if they do not.
-    std::function<std::string()> imbalance = [] { return std::string{}; };
-    std::vector<std::string> reached = {};  // the probes and events of a system
-};
 
 RunResult result_of(const Scenario& scenario, const RunConfig& config, const RunOptions& options,
                     const Trace& trace, Played played) {
@@ -175,46 +162,36 @@ RunResult result_of(const Scenario& scenario, const RunConfig& config, const Run
     return result;
 }
 
-RunResult play_broker(const Scenario& scenario, const RunConfig& config, const RunOptions& options,
-                      Trace& trace) {
-    Spilling const spilling{spill_file_for(options), options.spilling.bytes_min};
-    World world{config, options.checks, trace,
-                Intervention{options.branch, options.power_cut, options.disk_events, options.watch,
-                             spilling}};
-    if (trace.observer() != nullptr) {
-        trace.observer()->on_history(world.recorder().history());
-    }
-    world.run();
-    return result_of(
-        scenario, config, options, trace,
-        {world.outcome(), world.violations(), world.faults(), world.recorder().history(),
-         spilling.file != nullptr, [&world] { return world.imbalance(); }});
-}
+namespace {
 
 RunResult play_system(const Scenario& scenario, const RunConfig& config, const RunOptions& options,
                       Trace& trace) {
     using End = Simulation::End;
-    Simulation simulation{config, trace, options.branch, options.watch};
+    Simulation simulation{config, trace,
+                          config.system->speaks_kafka ? kafka_system_clients : LogClients::kind,
+                          options.branch, options.watch};
     End const end = simulation.run();
-    Played played{
-        {.events = simulation.scheduler().events(),
-         .trace_hash = trace.hash(),
-         .ended_at = simulation.scheduler().now(),
-         .hung = end == End::livelock,
-         .cut_off = end == End::cut_off || end == End::by_watch,
-         .ended_by_watch = end == End::by_watch,
-         .drained = simulation.clients().is_drained(),
-         .asked = simulation.workload().asked(),
-         .never_sent = simulation.workload().left_over() + simulation.clients().never_sent(),
-         .unstarted_steps = simulation.workload().unstarted(),
-         .retries = simulation.clients().retries(),
-         .partitions = 1},
-        simulation.violations(),
-        simulation.faults(),
-        simulation.history()};
+    SystemClients::Counts const counts = simulation.clients().counts();
+    Played played{{.events = simulation.scheduler().events(),
+                   .trace_hash = trace.hash(),
+                   .ended_at = simulation.scheduler().now(),
+                   .hung = end == End::livelock,
+                   .cut_off = end == End::cut_off || end == End::by_watch,
+                   .ended_by_watch = end == End::by_watch,
+                   .drained = simulation.is_drained(),
+                   .asked = simulation.workload().asked(),
+                   .never_sent = simulation.workload().left_over() + counts.never_sent,
+                   .unstarted_steps = simulation.workload().unstarted(),
+                   .failed = counts.failed,
+                   .too_large = counts.too_large,
+                   .retries = counts.retries,
+                   .partitions = log_labels(config).size()},
+                  simulation.violations(),
+                  simulation.faults(),
+                  simulation.clients().history()};
     if (const auto& standstill = simulation.standstill()) {
-        played.outcome.stuck =
-            Stuck{standstill->rule, standstill->text, standstill->event, standstill->at};
+        played.outcome.stuck = Stuck{standstill->rule, standstill->text, standstill->event,
+                                     standstill->at, broker::PartitionId{standstill->log}};
     }
     played.reached.assign_range(std::views::keys(simulation.reached()));
     return result_of(scenario, config, options, trace, std::move(played));
@@ -232,8 +209,9 @@ RunResult play(const Scenario& scenario, std::uint64_t seed, const RunOptions& o
     if (options.keep_states) {
         trace.keep_states(options.states_max);
     }
-    RunResult result = config.system == nullptr ? play_broker(scenario, config, options, trace)
-                                                : play_system(scenario, config, options, trace);
+    RunResult result = config.system == nullptr
+                           ? linked_broker().play(scenario, config, options, trace)
+                           : play_system(scenario, config, options, trace);
     result.plan = std::move(config.plan);
     return result;
 }

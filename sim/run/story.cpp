@@ -1,17 +1,71 @@
-// Finds messages in frames, logs and on disks.
+// Finds messages in logs and on disks, and what datagrams carry.
 #include "sim/run/story.h"
 
-#include "broker_core/protocol/frame.h"
-#include "broker_core/protocol/produce.h"
-#include "sim/clients/request_parts.h"
+#include "broker_core/broker/notice.h"
+#include "broker_core/raft/message.h"
 
 #include <algorithm>
 
 namespace brokersim {
 
-namespace protocol = broker::protocol;
 using reports::Change;
 using reports::Step;
+
+namespace {
+
+using broker::raft::MessageKind;
+using reports::Cargo;
+
+Cargo cargo_of(MessageKind kind) {
+    switch (kind) {
+        case MessageKind::pre_vote:
+            return Cargo::pre_vote;
+        case MessageKind::pre_vote_reply:
+            return Cargo::pre_vote_reply;
+        case MessageKind::vote:
+            return Cargo::vote;
+        case MessageKind::vote_reply:
+            return Cargo::vote_reply;
+        case MessageKind::timeout_now:
+            return Cargo::timeout_now;
+        case MessageKind::append:
+            return Cargo::append;
+        case MessageKind::append_reply:
+            return Cargo::append_reply;
+        case MessageKind::heartbeat:
+            return Cargo::heartbeat;
+        case MessageKind::heartbeat_reply:
+            return Cargo::heartbeat_reply;
+        case MessageKind::snapshot:
+            return Cargo::snapshot;
+        case MessageKind::snapshot_reply:
+            return Cargo::snapshot_reply;
+    }
+    return Cargo::other;
+}
+
+/// Only a Raft message has a cargo.
+reports::Flight flight_of(std::uint32_t from, std::uint32_t to, ByteSpan datagram) {
+    reports::Flight flight{.from = from, .to = to};
+    broker::raft::Received received;
+    if (broker::is_notice(datagram) || datagram.size() <= broker::datagram_header_bytes ||
+        !broker::raft::decode(datagram.subspan(broker::datagram_header_bytes), received)) {
+        return flight;
+    }
+    const broker::raft::Message& message = received.message;
+    flight.cargo = cargo_of(message.kind);
+    flight.partition = broker::load_le<std::uint32_t>(datagram.data() + sizeof(std::uint64_t));
+    flight.term = message.term.value();
+    flight.last = message.index.value();
+    flight.refused = message.reject;
+    if (message.kind == MessageKind::append) {
+        flight.first = message.index.value() + 1;
+        flight.last = message.index.value() + received.entries.size();
+    }
+    return flight;
+}
+
+}  // namespace
 
 std::uint64_t Story::Replica::shared_with(const FoldedLog& disk) {
     std::uint64_t index = std::min(last(), disk.last_index().value());
@@ -22,7 +76,7 @@ std::uint64_t Story::Replica::shared_with(const FoldedLog& disk) {
 }
 
 void Story::begin(const broker::Topics& topics, const DiskTruth& truth) {
-    topics_ = &topics;
+    on_topics(topics);
     truth_ = &truth;
     for (const broker::PartitionInfo& info : topics.partitions()) {
         record_.outline.partitions.push_back(reports::Partition{
@@ -31,7 +85,6 @@ void Story::begin(const broker::Topics& topics, const DiskTruth& truth) {
     record_.outline.brokers = topics.brokers();
     replicas_.resize(std::size_t{record_.outline.brokers} * record_.outline.partitions.size(),
                      Replica{file_});
-    received_.resize(record_.outline.brokers);
     probes_.resize(record_.outline.brokers);
     traffic_.begin(record_.outline.brokers, file_);
 }
@@ -40,8 +93,7 @@ void Story::on_event(std::uint64_t number, Time time, const Work& work) {
     if (groups_) {
         groups_->catch_up(event_);
     }
-    Chronicle::on_event(number, time, work);
-    traffic_.at(event_, time_ns_);
+    ClientStory::on_event(number, time, work);
 }
 
 void Story::on_phase(std::string_view name) {
@@ -78,63 +130,6 @@ void Story::rungs(Step step, std::uint32_t node, std::uint32_t incarnation, std:
                                .term = entry->term});
         }
     }
-}
-
-void Story::on_request_sent(std::uint32_t connection, const Connection& to, const RequestTag& tag,
-                            ByteSpan frame) {
-    if (tag.kind != RequestKind::produce || frame.size() <= protocol::frame_length_size_bytes) {
-        return;
-    }
-    auto const request =
-        protocol::decode_request_frame(frame.subspan(protocol::frame_length_size_bytes));
-    if (!request) {
-        return;
-    }
-    auto const produce = protocol::decode_produce_request(request->body, tag.version);
-    Asked asked{tag, connection, to.broker + 1, {}};
-    for_each_part(tag, [&](const RequestTag& of, std::size_t) {
-        const protocol::ProducePartition* const part = part_about(produce, *topics_, of.partition);
-        MessageIds const messages =
-            part == nullptr ? MessageIds{} : messages_->of_batch(part->records, of.partition);
-        for (std::uint32_t const message : messages_->ids(messages)) {
-            rung(Step::sent, {&message, 1},
-                 reports::Rung{.partition = of.partition,
-                               .attempt = messages_->next_attempt(message),
-                               .to_broker = asked.broker});
-        }
-        if (messages.count > 0) {
-            reports::Timeline& outline = record_.outline;
-            outline.producer_acks[outline.messages[messages_->ids(messages).front()].producer] =
-                tag.acks == 0   ? reports::Acks::zero
-                : tag.acks == 1 ? reports::Acks::one
-                                : reports::Acks::all;
-        }
-        asked.messages.push_back(messages);
-    });
-    asked_[{connection, tag.correlation_id}] = std::move(asked);
-    if (detail_ == StoryDetail::all) {
-        traffic_.on_request_sent(connection, to.broker + 1, tag);
-    }
-}
-
-void Story::on_request_received(std::uint32_t node, std::uint32_t incarnation,
-                                std::uint32_t connection, ByteSpan payload) {
-    received_[node - 1].clear();
-    auto const request = protocol::decode_request_frame(payload);
-    if (!request) {
-        return;
-    }
-    auto const asked = asked_.find({connection, request->header.correlation_id});
-    if (asked == asked_.end()) {
-        return;
-    }
-    traffic_.on_request_received(connection, request->header.correlation_id);
-    for_each_part(asked->second.tag, [&](const RequestTag& of, std::size_t place) {
-        MessageIds const messages = asked->second.messages[place];
-        received_[node - 1].emplace_back(of.partition, messages);
-        rung(Step::received, messages_->ids(messages),
-             reports::Rung{.node = node, .incarnation = incarnation, .partition = of.partition});
-    });
 }
 
 void Story::on_step(std::uint32_t node, std::uint32_t incarnation, const broker::Node& state) {
@@ -307,61 +302,9 @@ void Story::on_disk(std::uint32_t node, std::uint32_t incarnation) {
     }
 }
 
-void Story::on_answer(const Asked& asked, ByteSpan payload, reports::Rung facts, Step step) {
-    auto const frame = protocol::decode_response_frame(payload);
-    if (!frame) {
-        return;
-    }
-    auto const response = protocol::decode_produce_response(frame->body, asked.tag.version);
-    for_each_part(asked.tag, [&](const RequestTag& of, std::size_t place) {
-        const protocol::ProducePartitionResponse* const part =
-            part_about(response, *topics_, of.partition);
-        // Clients treat DUPLICATE_SEQUENCE_NUMBER as a success without an offset.
-        bool const has_offset = part != nullptr && part->error == protocol::KafkaError::none;
-        bool const is_success =
-            has_offset ||
-            (part != nullptr && part->error == protocol::KafkaError::duplicate_sequence_number);
-        if (!is_success) {
-            traffic_.mark_refused(asked.connection, asked.tag.correlation_id, place);
-            return;
-        }
-        facts.partition = of.partition;
-        facts.offset = has_offset ? part->base_offset.value() : -1;
-        for (std::uint32_t const message : messages_->ids(asked.messages[place])) {
-            rung(step, {&message, 1}, facts);
-            facts.offset += has_offset ? 1 : 0;
-        }
-    });
-}
-
-void Story::on_answer_sent(std::uint32_t node, std::uint32_t incarnation, std::uint32_t connection,
-                           const RequestTag& tag, ByteSpan payload) {
-    auto const asked = asked_.find({connection, tag.correlation_id});
-    if (tag.kind == RequestKind::produce && asked != asked_.end()) {
-        if (detail_ == StoryDetail::all) {
-            traffic_.on_answer_sent(node, connection, tag);
-        }
-        on_answer(asked->second, payload, {.node = node, .incarnation = incarnation},
-                  Step::ack_sent);
-    }
-}
-
-void Story::on_answer_received(std::uint32_t connection, ByteSpan payload) {
-    auto const frame = protocol::decode_response_frame(payload);
-    if (!frame) {
-        return;
-    }
-    auto const asked = asked_.find({connection, frame->correlation_id});
-    if (asked != asked_.end()) {
-        traffic_.on_answer_received(connection, frame->correlation_id);
-        on_answer(asked->second, payload, {.to_broker = asked->second.broker}, Step::acked);
-        asked_.erase(asked);
-    }
-}
-
 void Story::on_datagram_sent(std::uint32_t from, std::uint32_t to, ByteSpan bytes) {
     if (detail_ == StoryDetail::all) {
-        traffic_.on_datagram_sent(from, to, bytes);
+        traffic_.on_datagram_sent(flight_of(from, to, bytes));
     }
 }
 

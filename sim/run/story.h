@@ -7,12 +7,10 @@
 
 #include "broker_core/broker/node.h"
 #include "sim/oracle/disk_truth.h"
-#include "sim/run/chronicle.h"
+#include "sim/run/client_story.h"
 #include "sim/run/group_story.h"
-#include "sim/run/traffic.h"
 
 #include <cstdint>
-#include <map>
 #include <memory>
 #include <optional>
 #include <span>
@@ -21,18 +19,11 @@
 
 namespace brokersim {
 
-/// How much of a run is recorded. Each level includes the levels before it.
-enum class StoryDetail : std::uint8_t {
-    messages,  // the progress of each message (sent, synced, ...), which decides the signature
-    probes,    // the probes that each step hit, for the circumstances of a failure
-    all,       // the traffic between brokers and the steps of the disks, for pictures
-};
-
-class Story final : public Chronicle {
+class Story final : public ClientStory {
 public:
     /// file: receives most of a long story; may be nullptr.
     Story(StoryDetail detail, std::shared_ptr<SpillFile> file)
-        : Chronicle{file}, detail_{detail}, file_{std::move(file)}, traffic_{record_.flights} {}
+        : ClientStory{detail, file}, file_{std::move(file)} {}
 
     void begin(const broker::Topics& topics, const DiskTruth& truth) override;
     void on_history(const reports::History& history) override {
@@ -40,15 +31,8 @@ public:
     }
     void on_event(std::uint64_t number, Time time, const Work& work) override;
     void on_phase(std::string_view name) override;
-    void on_request_sent(std::uint32_t connection, const Connection& to, const RequestTag& tag,
-                         ByteSpan frame) override;
-    void on_request_received(std::uint32_t node, std::uint32_t incarnation,
-                             std::uint32_t connection, ByteSpan payload) override;
     void on_step(std::uint32_t node, std::uint32_t incarnation, const broker::Node& state) override;
     void on_disk(std::uint32_t node, std::uint32_t incarnation) override;
-    void on_answer_sent(std::uint32_t node, std::uint32_t incarnation, std::uint32_t connection,
-                        const RequestTag& tag, ByteSpan payload) override;
-    void on_answer_received(std::uint32_t connection, ByteSpan payload) override;
     void on_datagram_sent(std::uint32_t from, std::uint32_t to, ByteSpan bytes) override;
     void on_datagram_received(std::uint32_t from, std::uint32_t to, std::uint32_t number) override;
     void on_node(std::uint32_t node, std::uint32_t incarnation, NodeChange change) override;
@@ -80,19 +64,10 @@ private:
         /// truncated suffix.
         [[nodiscard]] std::uint64_t shared_with(const FoldedLog& disk);
     };
-    /// A produce request in flight, and the messages for each of its partitions.
-    struct Asked {
-        RequestTag tag;
-        std::uint32_t connection = 0;
-        std::uint32_t broker = 0;
-        std::vector<MessageIds> messages;
-    };
 
     [[nodiscard]] Replica& replica(std::uint32_t node, std::uint32_t partition) {
         return replicas_[(node - 1) * record_.outline.partitions.size() + partition];
     }
-    /// Records `step` in the story of each message that a produce response reports as stored.
-    void on_answer(const Asked& asked, ByteSpan payload, reports::Rung facts, reports::Step step);
     /// Records `step` in the story of each message in the log entries first..last.
     void rungs(reports::Step step, std::uint32_t node, std::uint32_t incarnation,
                std::uint32_t partition, std::uint64_t first, std::uint64_t last);
@@ -107,18 +82,10 @@ private:
     void take_log(std::uint32_t node, std::uint32_t incarnation, const broker::Replica& state,
                   std::uint64_t first, std::uint64_t last, bool recovered);
 
-    StoryDetail detail_;
     std::shared_ptr<SpillFile> file_;
-    Traffic traffic_;
     std::optional<GroupStory> groups_;
-    const broker::Topics* topics_ = nullptr;
     const DiskTruth* truth_ = nullptr;
-    std::vector<Replica> replicas_;  // by node - 1, then partition
-    /// By connection and correlation id.
-    std::map<std::pair<std::uint32_t, std::int32_t>, Asked> asked_;
-    /// By node - 1: the partitions and messages of the request that the node is handling in this
-    /// step.
-    std::vector<std::vector<std::pair<std::uint32_t, MessageIds>>> received_;
+    std::vector<Replica> replicas_;       // by node - 1, then partition
     std::vector<broker::Probes> probes_;  // by node - 1: the counts after its last step
 };
 

@@ -1,67 +1,11 @@
-// Decodes what datagrams carry, and matches arrivals with departures.
+// Matches arrivals with departures.
 #include "sim/run/traffic.h"
 
-#include "broker_core/base/bytes.h"
-#include "broker_core/broker/notice.h"
-#include "broker_core/broker/replica.h"
-#include "broker_core/raft/message.h"
 #include "sim/clients/request_parts.h"
 
 namespace brokersim {
-namespace {
 
-using broker::raft::MessageKind;
 using reports::Cargo;
-
-Cargo cargo_of(MessageKind kind) {
-    switch (kind) {
-        case MessageKind::pre_vote:
-            return Cargo::pre_vote;
-        case MessageKind::pre_vote_reply:
-            return Cargo::pre_vote_reply;
-        case MessageKind::vote:
-            return Cargo::vote;
-        case MessageKind::vote_reply:
-            return Cargo::vote_reply;
-        case MessageKind::timeout_now:
-            return Cargo::timeout_now;
-        case MessageKind::append:
-            return Cargo::append;
-        case MessageKind::append_reply:
-            return Cargo::append_reply;
-        case MessageKind::heartbeat:
-            return Cargo::heartbeat;
-        case MessageKind::heartbeat_reply:
-            return Cargo::heartbeat_reply;
-        case MessageKind::snapshot:
-            return Cargo::snapshot;
-        case MessageKind::snapshot_reply:
-            return Cargo::snapshot_reply;
-    }
-    return Cargo::other;
-}
-
-/// Fills in `flight` from a Raft message. Returns false for any other datagram.
-bool read(ByteSpan datagram, reports::Flight& flight) {
-    broker::raft::Received received;
-    if (broker::is_notice(datagram) || datagram.size() <= broker::datagram_header_bytes ||
-        !broker::raft::decode(datagram.subspan(broker::datagram_header_bytes), received)) {
-        return false;
-    }
-    const broker::raft::Message& message = received.message;
-    flight.cargo = cargo_of(message.kind);
-    flight.partition = broker::load_le<std::uint32_t>(datagram.data() + sizeof(std::uint64_t));
-    flight.term = message.term.value();
-    flight.last = message.index.value();
-    flight.refused = message.reject;
-    if (message.kind == MessageKind::append) {
-        flight.first = message.index.value() + 1;
-        flight.last = message.index.value() + received.entries.size();
-    }
-    return true;
-}
-
-}  // namespace
 
 void Traffic::begin(std::uint32_t brokers, const std::shared_ptr<SpillFile>& file) {
     brokers_ = brokers;
@@ -78,12 +22,8 @@ void Traffic::depart(reports::Flight flight) {
     flights_.push_back(flight);
 }
 
-void Traffic::on_datagram_sent(std::uint32_t from, std::uint32_t to, ByteSpan bytes) {
-    reports::Flight flight;
-    flight.from = from;
-    flight.to = to;
-    links_[link(from, to)].push_back(flights_.size());
-    read(bytes, flight);
+void Traffic::on_datagram_sent(const reports::Flight& flight) {
+    links_[link(flight.from, flight.to)].push_back(flights_.size());
     depart(flight);
 }
 

@@ -26,7 +26,7 @@ public:
         event_ = event;
         time_ns_ = time_ns;
     }
-    void on_datagram_sent(std::uint32_t from, std::uint32_t to, ByteSpan bytes);
+    void on_datagram_sent(const reports::Flight& flight);
     void on_datagram_received(std::uint32_t from, std::uint32_t to, std::uint32_t number);
     void on_request_sent(std::uint32_t connection, std::uint32_t node, const RequestTag& tag);
     void on_request_received(std::uint32_t connection, std::int32_t correlation);

@@ -320,7 +320,7 @@ void complete_header(const Scenario& scenario, std::uint64_t seed, const RunConf
     history.header.recorder = "brokersim";
     history.config.acks = reports::Acks::all;
     history.config.idempotent = false;  // idempotence is recorded per send instead
-    history.config.max_in_flight = config.system == nullptr ? 5 : 1;
+    history.config.max_in_flight = config.system == nullptr || config.system->speaks_kafka ? 5 : 1;
     history.config.contiguous = config.system == nullptr;
     history.config.durability = static_cast<reports::DurabilityMode>(config.tuning.wal.durability);
     if (config.reader_stops_at) {

@@ -1,9 +1,7 @@
-// Relays requests and responses between the clients and the brokers.
+// Publishes requests and given-up connections, and declares the legal losses that answers reveal.
 #include "sim/world/client_set.h"
 
 #include "broker_core/broker/fate.h"
-#include "sim/engine/content_hash.h"
-#include "sim/engine/observer.h"
 #include "sim/faults/fault_engine.h"
 #include "sim/world/announcements.h"
 #include "sim/world/cluster.h"
@@ -37,62 +35,23 @@ void number_attempts(RequestTag& tag, std::uint32_t connection, std::uint64_t sl
 ClientSet::ClientSet(const Setting& setting, RunChecks& checks, const Cluster& cluster,
                      const TopicLives& lives, const ProgressRule& progress, FaultEngine& faults,
                      Announcements& announcements)
-    : ClientPort{setting.scheduler},
-      setting_{setting},
+    : KafkaClients{setting, [&faults](std::uint32_t element) { faults.mark_effective(element); }},
       checks_{checks},
       cluster_{cluster},
       lives_{lives},
       progress_{progress},
-      announcements_{announcements},
-      clients_{setting, *this,
-               [&faults](std::uint32_t element) { faults.mark_effective(element); }} {}
-
-void ClientSet::stop() {
-    for (Reader* const consumer : clients_.consumers) {
-        consumer->stop();
-    }
-    if (clients_.members) {
-        clients_.members->stop();
-    }
-    if (clients_.prober != nullptr) {
-        clients_.prober->stop();
-    }
-    for (Producer* const producer : clients_.producers) {
-        producer->give_up();
-    }
-    clients_.settle_producer->give_up();
-}
-
-void ClientSet::begin() {
-    for (const std::unique_ptr<Endpoint>& client : clients_.all) {
-        client->pump();
-    }
-}
+      announcements_{announcements} {}
 
 // ---------------------------------------------------------------------------------------------
 // Events from the network
 
-void ClientSet::on_connected(std::uint32_t connection) {
-    clients_.all[setting_.network.connections().at(connection).client]->on_connected(connection);
-}
-
-void ClientSet::on_closed(std::uint32_t connection) {
-    clients_.all[setting_.network.connections().at(connection).client]->on_closed(connection);
-}
-
 void ClientSet::on_response(const Work& work) {
     FrameInFlight const frame = setting_.network.connections().take_frame(work.payload);
-    const Connection& connection = setting_.network.connections().at(work.target);
-    if (connection.dead || connection.answers_lost || connection.closed_by_client) {
-        announcements_.tell("response_lost", connection.broker);
+    if (!receive(work.target, frame)) {
+        announcements_.tell("response_lost", setting_.network.connections().at(work.target).broker);
         return;
     }
-    ByteSpan const payload = ByteSpan{frame.bytes}.subspan(frame_prefix_bytes);
-    if (setting_.trace.observer() != nullptr) {
-        setting_.trace.observer()->on_answer_received(work.target, payload);
-    }
     successes_delivered_ += frame.successes;
-    clients_.all[connection.client]->on_response(work.target, frame);
     // After a legal loss, a former leader may still answer from the log that was replaced. The
     // records that it acknowledges or returns may be lost as well.
     auto const maybe_declare_loss = [this](const AnswerTerms& terms) {
@@ -121,18 +80,8 @@ void ClientSet::on_deleted(std::uint32_t partition) {
 // ---------------------------------------------------------------------------------------------
 // Calls from the clients
 
-std::uint32_t ClientSet::open(std::uint32_t client, std::uint32_t broker) {
-    return setting_.network.connections().open(client, broker);
-}
-
 void ClientSet::send(std::uint32_t connection, const RequestTag& tag, Bytes frame) {
-    setting_.trace.fold(content_hash(frame));
-    if (setting_.trace.observer() != nullptr) {
-        setting_.trace.observer()->on_request_sent(
-            connection, setting_.network.connections().at(connection), tag, frame);
-    }
-    if (RequestTag* const noted =
-            setting_.network.connections().request(connection, tag, std::move(frame))) {
+    if (RequestTag* const noted = send_request(connection, tag, std::move(frame))) {
         number_attempts(*noted, connection,
                         setting_.network.connections().at(connection).asked - 1);
         checks_.stream().on_request(*noted);
@@ -153,11 +102,7 @@ void ClientSet::close(std::uint32_t connection) {
                          calm_since_ && progress_.is_healthy(host) ? *calm_since_ : Time::never(),
                          host.is_idle(setting_.now()) && !may_lack_space});
     }
-    setting_.network.connections().close_by_client(connection);
-}
-
-void ClientSet::wake(std::uint32_t client, Time at) {
-    setting_.scheduler.push(at, Work{WorkKind::client_timer, client, 0, 0});
+    KafkaClients::close(connection);
 }
 
 bool ClientSet::was_deleted(std::uint32_t partition) const {
@@ -166,33 +111,6 @@ bool ClientSet::was_deleted(std::uint32_t partition) const {
 
 void ClientSet::happened(std::string_view event, std::uint32_t broker) {
     announcements_.tell(event, broker);
-}
-
-std::uint32_t ClientSet::break_connections(std::uint32_t client, std::optional<ResetPoint> point,
-                                           broker::Random& random) {
-    std::uint32_t broken = 0;
-    for (std::uint32_t const id : setting_.network.connections().live_of(client)) {
-        Connection& connection = setting_.network.connections().at(id);
-        if (!connection.is_busy(setting_.now())) {
-            continue;
-        }
-        if (!point) {
-            broken += connection.connected && !connection.dead ? 1U : 0U;
-            connection.dead = connection.dead || connection.connected;
-            continue;
-        }
-        bool lose_requests = point == ResetPoint::before;
-        if (point == ResetPoint::any) {
-            lose_requests = random.below(2) == 0;
-        }
-        if (point == ResetPoint::mid_frame) {
-            setting_.network.connections().break_frame(id, random);
-        }
-        if (setting_.network.connections().reset(id, lose_requests)) {
-            ++broken;
-        }
-    }
-    return broken;
 }
 
 }  // namespace brokersim

@@ -1,11 +1,11 @@
 // Cluster: owns the hosts of a run, and answers queries about them and their replicas.
 #pragma once
 
+#include "sim/clients/setting.h"
 #include "sim/faults/cluster_view.h"
 #include "sim/world/host.h"
 #include "sim/world/past_roles.h"
 #include "sim/world/run_checks.h"
-#include "sim/world/setting.h"
 
 #include <array>
 #include <cstdint>

@@ -1,9 +1,9 @@
 // Delivery: turns scheduler events for a host into events of its broker::Node.
 #pragma once
 
+#include "sim/clients/setting.h"
 #include "sim/world/host.h"
 #include "sim/world/run_checks.h"
-#include "sim/world/setting.h"
 
 namespace brokersim {
 

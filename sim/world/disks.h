@@ -2,10 +2,10 @@
 // losses are legal afterwards.
 #pragma once
 
+#include "sim/clients/setting.h"
 #include "sim/faults/disk_control.h"
 #include "sim/world/host.h"
 #include "sim/world/run_checks.h"
-#include "sim/world/setting.h"
 
 #include <cstdint>
 #include <optional>

@@ -1,10 +1,10 @@
 // Drills: copies the disks of the run for a drill, and reports what the drill finds.
 #pragma once
 
+#include "sim/clients/setting.h"
 #include "sim/drills/drill.h"
 #include "sim/faults/drill_control.h"
 #include "sim/world/run_checks.h"
-#include "sim/world/setting.h"
 
 namespace brokersim {
 

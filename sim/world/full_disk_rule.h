@@ -10,10 +10,10 @@
 // the partition.
 #pragma once
 
+#include "sim/clients/setting.h"
 #include "sim/oracle/progress_watch.h"
 #include "sim/world/host.h"
 #include "sim/world/run_checks.h"
-#include "sim/world/setting.h"
 
 #include <cstdint>
 #include <vector>

@@ -7,9 +7,9 @@
 // begins anew whenever a group gets further in a partition.
 #pragma once
 
+#include "sim/clients/member_set.h"
+#include "sim/clients/setting.h"
 #include "sim/rules/violation.h"
-#include "sim/world/member_set.h"
-#include "sim/world/setting.h"
 
 #include <cstdint>
 #include <map>

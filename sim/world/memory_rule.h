@@ -1,10 +1,10 @@
 // L8: a broker frees the memory of finished work. Checked once, when the cluster has settled.
 #pragma once
 
+#include "sim/clients/setting.h"
 #include "sim/oracle/model/model.h"
 #include "sim/rules/violation.h"
 #include "sim/world/host.h"
-#include "sim/world/setting.h"
 
 namespace brokersim {
 

@@ -28,8 +28,7 @@ Parts::Parts(const Setting& setting, const Checks& enabled, EventHandler& handle
              [this](std::string_view event, std::uint32_t host, std::string_view fault) {
                  announcements.tell(event, host, 1, fault);
              }},
-      senders{clients},
-      workload{setting, senders, lives, faults,
+      workload{setting, clients, lives, faults,
                [this](std::string_view step) { announcements.tell("step_done", 0, 1, step); }},
       announcements{setting.config, faults, workload},
       delivery{setting, checks, cluster, disks, machines, steps, clients, faults, announcements},

@@ -16,7 +16,6 @@
 #include "sim/world/progress_rule.h"
 #include "sim/world/run_checks.h"
 #include "sim/world/settlement.h"
-#include "sim/world/simulated_senders.h"
 #include "sim/world/standstill.h"
 #include "sim/world/steps.h"
 #include "sim/world/topic_lives.h"
@@ -40,7 +39,6 @@ struct Parts {
     ClientSet clients;            // producers and consumers
     Administrator administrator;  // sends Kafka requests for faults
     FaultEngine faults;           // the plan of faults
-    SimulatedSenders senders;     // the producers, as the workload sees them
     Workload workload;            // which message is sent when
     Announcements announcements;  // events that faults and steps of the workload wait for
     Delivery delivery;            // events that reach a host

@@ -2,9 +2,9 @@
 // of them. Cluster enumeration plays every such instant.
 #pragma once
 
+#include "sim/clients/setting.h"
 #include "sim/world/power_cut.h"
 #include "sim/world/run_checks.h"
-#include "sim/world/setting.h"
 
 #include <cstdint>
 #include <vector>

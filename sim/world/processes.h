@@ -1,11 +1,11 @@
 // Processes: starts, stops and crashes broker processes, and applies memory and address faults.
 #pragma once
 
+#include "sim/clients/setting.h"
 #include "sim/faults/process_control.h"
 #include "sim/world/disks.h"
 #include "sim/world/host.h"
 #include "sim/world/run_checks.h"
-#include "sim/world/setting.h"
 
 #include <cstdint>
 #include <string>

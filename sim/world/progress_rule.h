@@ -5,12 +5,12 @@
 // window while a quorum of its voters is healthy and connected.
 #pragma once
 
+#include "sim/clients/setting.h"
 #include "sim/oracle/progress_watch.h"
 #include "sim/world/catch_up_rule.h"
 #include "sim/world/full_disk_rule.h"
 #include "sim/world/host.h"
 #include "sim/world/run_checks.h"
-#include "sim/world/setting.h"
 #include "sim/world/shutdown_rule.h"
 #include "sim/world/stall_rule.h"
 

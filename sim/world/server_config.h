@@ -3,7 +3,7 @@
 
 #include "broker_core/env/log.h"
 #include "broker_core/server/config.h"
-#include "sim/world/setting.h"
+#include "sim/clients/setting.h"
 
 #include <string>
 #include <vector>

@@ -36,30 +36,9 @@ Duration remaining_delay(const Hosts& hosts, Time now) {
 
 }  // namespace
 
-const Distribution& read_times(const RunConfig& config) {
-    return config.disk_read ? *config.disk_read : config.disk_write;
-}
-
-Duration slowest(const RunConfig& config, const Distribution& operation) {
-    std::int64_t slowness = 1;
-    for (const DiskOfBroker& disk : config.disks) {
-        slowness = std::max(slowness, disk.slowness);
-    }
-    return Duration{operation.largest()} * slowness;
-}
-
 Duration longest_round(const Setting& setting) {
     return longest_exchange(setting) +
            on_slowest_clock(setting.config, setting.config.tuning.wal.group_window);
-}
-
-Duration harness_timeout(const Setting& setting) {
-    // An answer may take the client's round trip, the leader's round trip to confirm a read, and
-    // one disk read per partition, since the answers on a connection keep their order.
-    auto const partitions = static_cast<std::int64_t>(setting.topics.partitions().size());
-    Duration const answer = setting.network.largest_latency() * 4 +
-                            slowest(setting.config, read_times(setting.config)) * partitions;
-    return std::max(Duration{1'000'000'000}, answer * 2);
 }
 
 Duration settle_window(const Setting& setting, const Hosts& hosts) {

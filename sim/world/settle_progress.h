@@ -4,9 +4,9 @@
 // that the run has left. So endless elections, restarts and transfers are no progress.
 #pragma once
 
+#include "sim/clients/setting.h"
 #include "sim/oracle/disk_truth.h"
 #include "sim/world/host.h"
-#include "sim/world/setting.h"
 
 #include <map>
 #include <tuple>

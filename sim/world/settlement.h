@@ -12,10 +12,10 @@
 // election timeouts. The cluster has settled once its metadata is right, too (metadata_rule.h).
 #pragma once
 
+#include "sim/clients/setting.h"
 #include "sim/world/group_progress.h"
 #include "sim/world/host.h"
 #include "sim/world/run_checks.h"
-#include "sim/world/setting.h"
 #include "sim/world/settle_progress.h"
 
 #include <cstdint>

@@ -11,9 +11,9 @@
 // While admitted batches wait for replicas or for their group commit, only L11.grace applies.
 #pragma once
 
+#include "sim/clients/setting.h"
 #include "sim/oracle/shutdown_watch.h"
 #include "sim/world/run_checks.h"
-#include "sim/world/setting.h"
 
 #include <vector>
 

@@ -6,10 +6,10 @@
 // cluster has settled.
 #pragma once
 
+#include "sim/clients/setting.h"
 #include "sim/oracle/model/model.h"
 #include "sim/rules/violation.h"
 #include "sim/world/host.h"
-#include "sim/world/setting.h"
 
 namespace brokersim {
 

@@ -7,10 +7,10 @@
 // stalled, too, no other leader could do better.
 #pragma once
 
+#include "sim/clients/setting.h"
 #include "sim/oracle/stall_watch.h"
 #include "sim/world/host.h"
 #include "sim/world/run_checks.h"
-#include "sim/world/setting.h"
 
 namespace brokersim {
 

@@ -5,9 +5,9 @@
 // standstill that no injected damage explains is a bug of the broker.
 #pragma once
 
+#include "sim/clients/setting.h"
 #include "sim/oracle/loss_ledger.h"
 #include "sim/world/host.h"
-#include "sim/world/setting.h"
 
 #include <map>
 #include <string>

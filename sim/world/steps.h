@@ -5,9 +5,9 @@
 // notified, and the timer for the node's next deadline is set.
 #pragma once
 
+#include "sim/clients/setting.h"
 #include "sim/world/host.h"
 #include "sim/world/run_checks.h"
-#include "sim/world/setting.h"
 
 #include <cstdint>
 

@@ -7,10 +7,10 @@
 // once the faults are over nothing of it may be left on any disk.
 #pragma once
 
+#include "sim/clients/setting.h"
 #include "sim/faults/topic_control.h"
 #include "sim/world/host.h"
 #include "sim/world/run_checks.h"
-#include "sim/world/setting.h"
 
 #include <cstdint>
 #include <map>

@@ -2,9 +2,9 @@
 // is a livelock (L5); with fewer it was only cut off.
 #pragma once
 
+#include "sim/clients/setting.h"
 #include "sim/world/host.h"
 #include "sim/world/run_checks.h"
-#include "sim/world/setting.h"
 
 #include <cstdint>
 

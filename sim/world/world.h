@@ -5,12 +5,12 @@
 // wiring are in parts.h and parts.cpp.
 #pragma once
 
+#include "sim/clients/setting.h"
 #include "sim/kernel/event_loop.h"
 #include "sim/world/intervention.h"
 #include "sim/world/outcome.h"
 #include "sim/world/parts.h"
 #include "sim/world/power_cuts.h"
-#include "sim/world/setting.h"
 #include "sim/world/spiller.h"
 
 #include <cstdint>

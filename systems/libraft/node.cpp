@@ -96,12 +96,12 @@ public:
         io_.receive(from, message);
     }
 
-    bool transfer_leadership(sys::NodeId to) override {
+    bool transfer_leadership(sys::NodeId to, sys::LogId /*log*/) override {
         return accepts(
             [&] { return raft_transfer(&raft_, &transfers_.emplace_back(), to, nullptr); });
     }
 
-    bool change_members(const sys::Members& members) override {
+    bool change_members(const sys::Members& members, sys::LogId /*log*/) override {
         for (sys::NodeId node = 1; node <= machine_.nodes(); ++node) {
             int const wanted = std::ranges::contains(members.voters, node)     ? RAFT_VOTER
                                : std::ranges::contains(members.learners, node) ? RAFT_STANDBY

@@ -4,7 +4,7 @@ add_executable(brokersim_bugs bugs_main.cpp)
 target_link_libraries(brokersim_bugs PRIVATE brokersim::reports)
 brokersim_compile_fast(brokersim_bugs)
 foreach(program brokersim_bench brokersim_bugs)
-    target_precompile_headers(${program} REUSE_FROM brokersim_oracle)
+    target_precompile_headers(${program} REUSE_FROM brokersim_rules)
 endforeach()
 
 if(BROKERSIM_PLANTS)

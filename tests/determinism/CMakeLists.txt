@@ -2,7 +2,7 @@
 # Builds without tests have this target, too.
 add_executable(trace_hashes EXCLUDE_FROM_ALL trace_hashes.cpp)
 target_link_libraries(trace_hashes PRIVATE brokersim::enumerate)
-target_precompile_headers(trace_hashes REUSE_FROM brokersim_oracle)
+target_precompile_headers(trace_hashes REUSE_FROM brokersim_rules)
 if(NOT BROKERSIM_TESTS)
     return()
 endif()

@@ -39,7 +39,7 @@ brokersim_with_switches(mutated_broker ${paths})
 
 add_executable(mutation_search EXCLUDE_FROM_ALL search.cpp)
 target_link_libraries(mutation_search PRIVATE mutated_broker brokersim::run)
-target_precompile_headers(mutation_search REUSE_FROM brokersim_oracle)
+target_precompile_headers(mutation_search REUSE_FROM brokersim_rules)
 
 add_executable(mutated-brokersim EXCLUDE_FROM_ALL
     selected.cpp ${PROJECT_SOURCE_DIR}/sim/command/planted.cpp)

@@ -21,7 +21,7 @@ brokersim_test(test_sim SIM_HEADERS
             clients/batch_compression_test.cpp clients/send_history_test.cpp
             clients/retry_queue_test.cpp
             command/slab_arena_test.cpp
-            clients/assignors_test.cpp
+            clients/assignors_test.cpp clients/kafka_system_test.cpp
             ${PROJECT_SOURCE_DIR}/sim/command/planted.cpp
     LINK brokersim::command broker::compression)
 target_compile_definitions(test_sim PRIVATE

@@ -28,14 +28,19 @@ void refuse(Meaning& m, const std::string& at, std::string_view what, std::strin
 /// resolved file states all keys.
 template <class Spec>
 void allow_keys(Meaning& m, const std::string& at, const key_tables::Table<Spec>& table,
-                const Spec& spec, std::string_view allowed) {
+                const Spec& spec, std::string_view allowed, std::string_view of_kafka = {}) {
     static const Spec usual;
     for (const key_tables::Key<Spec>& row : table.keys) {
         key_tables::Writing const out{.scenario = &m.scenario, .row = &row};
-        if (row.write != nullptr && !std::ranges::contains(words_of({.words = allowed}), row.key) &&
+        auto const is_among = [&](std::string_view words) {
+            return std::ranges::contains(words_of({.words = words}), row.key);
+        };
+        if (row.write != nullptr && !is_among(allowed) &&
+            !(m.scenario.system->speaks_kafka && is_among(of_kafka)) &&
             row.write(out, spec) != row.write(out, usual)) {
             refuse(m, pointer_to(at, row.key), "the key " + quote_json(row.key),
-                   "only the broker and its Kafka clients have it");
+                   is_among(of_kafka) ? "its description does not set speaks_kafka"
+                                      : "only the broker and its oracle support it");
         }
     }
 }
@@ -122,11 +127,12 @@ void check_own_cluster(Meaning& m) {
                fmt::format("set \"brokers\" of \"cluster\" to at most {}",
                            scenario.system->nodes_max));
     }
-    if (cluster.topics.size() > 1) {
-        refuse(m, "/cluster/topics", "several topics", "it has one log");
+    if (cluster.topics.size() > 1 && !scenario.system->speaks_kafka) {
+        refuse(m, "/cluster/topics", "several topics", "its description does not set speaks_kafka");
     }
     for (std::size_t i = 0; i < cluster.topics.size(); ++i) {
-        allow_keys(m, pointer_to("/cluster/topics", i), topic_keys, cluster.topics[i], "name");
+        allow_keys(m, pointer_to("/cluster/topics", i), topic_keys, cluster.topics[i], "name",
+                   "partitions");
     }
     allow_keys(m, "/cluster", cluster_keys, cluster, "brokers topics network disk clocks start");
     allow_keys(m, "/cluster/disk", disk_keys, cluster, "write sync read sector profile mixed");
@@ -138,13 +144,17 @@ void check_own_cluster(Meaning& m) {
         }
     }
     allow_keys(m, "/workload", workload_keys, scenario.workload,
-               "producers consumers messages rate payload retry_backoff request_timeout steps");
+               "producers consumers messages rate payload retry_backoff request_timeout steps",
+               "idempotent payload_content batch_records linger max_in_flight "
+               "partitions_per_request timestamps record_age retry_attempts retry_budget "
+               "ack_timeout delivery_timeout fetch_bytes fetch_min_bytes reread_after "
+               "mixed_versions");
     allow_keys(m, "/faults", fault_keys, scenario.faults,
                "script random swarm swarm_kinds swarm_pace swarm_aimed limits");
     allow_keys(m, "/faults/limits", limit_keys, scenario.faults.limits,
                "keep_quorum max_down stop_before_end");
     allow_keys(m, "/tuning", tuning_keys, scenario.tuning, "");
-    if (!scenario.plant.empty()) {
+    if (!scenario.plant.empty() && !has_planted_bugs(scenario.system)) {
         refuse(m, "/plant", "a planted bug", "planted bugs are patches of the broker");
     }
 }

@@ -12,7 +12,7 @@
 
 namespace brokersim {
 
-/// The default of the key "system".
+/// The default of the key "system", except in the program of a user's system.
 inline constexpr std::string_view broker_name = "broker";
 
 /// Lets scenarios name the system, for as long as the program runs. Throws std::invalid_argument if
@@ -26,6 +26,11 @@ void load_systems_with(LoadSystem load);
 
 /// Returns nullptr for the broker. The error is a hint for the user.
 std::expected<const sys::Description*, std::string> find_system(const std::string& name);
+
+/// Whether it is the broker (nullptr), or the same code behind the public interface.
+inline bool has_planted_bugs(const sys::Description* system) {
+    return system == nullptr || system->name == "plain-broker";
+}
 
 /// How scenarios call a setting or probe of a system: "libraft.pre_vote".
 std::string qualified(const sys::Description& system, std::string_view name);

@@ -89,7 +89,7 @@ void set_plant(Findings& findings, const JsonValue& root, const std::string& bug
         findings.add(root.span, "", std::move(*unknown));
         return;
     }
-    if (scenario.system != nullptr) {
+    if (!has_planted_bugs(scenario.system)) {
         findings.error(root.span, "", "SCN236", "planted bugs are patches of the broker");
     }
     scenario.plant = bug;

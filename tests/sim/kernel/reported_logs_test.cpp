@@ -10,10 +10,9 @@ namespace {
 
 /// Plays facts of three nodes, each as "NODE FACT NUMBER..;". Returns the first broken rule.
 std::string broken_by(const std::string& facts) {
-    Values const values;
     Violations violations;
     Trace trace;
-    ReportedLogs logs{3, values, violations, trace, [](std::string_view, std::uint32_t) {}};
+    ReportedLogs logs{3, {.announce = [](std::string_view, std::uint32_t) {}}, violations, trace};
     for (std::uint32_t node = 1; node <= 3; ++node) {
         logs.on_start(node, 1);
         logs.on_recovered(node);

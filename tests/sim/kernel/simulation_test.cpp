@@ -20,7 +20,7 @@ TEST_CASE("a seed of a system has one trace hash, and ends with the final read",
     };
     toy::Run const first{{.on_append = draws}};
     CHECK(first.end == Simulation::End::complete);
-    CHECK(first.simulation.clients().is_drained());
+    CHECK(first.simulation.is_drained());
     CHECK(toy::Run{{.on_append = draws}}.trace.hash() == first.trace.hash());
     CHECK(toy::Run{{}}.trace.hash() != first.trace.hash());
 }

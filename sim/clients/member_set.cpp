@@ -1,5 +1,5 @@
 // Stops all members, and chooses the member that an administrator's request names.
-#include "sim/world/member_set.h"
+#include "sim/clients/member_set.h"
 
 namespace brokersim {
 

@@ -1,5 +1,5 @@
 // Records legal losses and leader changes in the history.
-#include "sim/world/setting.h"
+#include "sim/clients/setting.h"
 
 #include "reports/history/history.h"
 

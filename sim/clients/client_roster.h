@@ -3,11 +3,11 @@
 #pragma once
 
 #include "sim/clients/admin_client.h"
+#include "sim/clients/member_set.h"
 #include "sim/clients/prober.h"
 #include "sim/clients/producer.h"
 #include "sim/clients/reader.h"
-#include "sim/world/member_set.h"
-#include "sim/world/setting.h"
+#include "sim/clients/setting.h"
 
 #include <cstdint>
 #include <functional>
@@ -39,6 +39,15 @@ private:
     void add_consumers(const Setting& setting, ClientPort& port, const OnEffective& on_effective);
     void add_own_clients(const Setting& setting, ClientPort& port, const OnEffective& on_effective);
 };
+
+/// The latency of disk reads while a broker serves; by default that of writes.
+const Distribution& read_times(const RunConfig& config);
+/// The longest that a disk operation takes on any of the disks.
+Duration slowest(const RunConfig& config, const Distribution& operation);
+
+/// The request timeout of the clients for which a scenario sets none: consumers, look-ups, the
+/// settle producer and the drain. It is 1 s, unless a healthy broker may need longer to answer.
+Duration harness_timeout(const Setting& setting);
 
 /// How many clients a run has, the harness's own included.
 std::uint32_t clients_of(const RunConfig& config);

@@ -1,7 +1,5 @@
 // Derives the settings of each client from the run.
-#include "sim/world/client_roster.h"
-
-#include "sim/world/settle_budget.h"
+#include "sim/clients/client_roster.h"
 
 #include <fmt/core.h>
 
@@ -59,7 +57,7 @@ BrokerMemory memory_of(const ProducerConfig& producer, const Setting& setting) {
     const RunConfig& config = setting.config;
     const broker::BrokerTuning& tuning = config.tuning.broker;
     BrokerMemory memory;
-    memory.accepts_any_sequence = !tuning.strict_unknown_producer;
+    memory.accepts_any_sequence = !tuning.strict_unknown_producer || config.system != nullptr;
     memory.keeps_epochs = !may_forget_producers(tuning.idle_producers, tuning.retired_producers);
     Duration const expiry = shortest_expiry(config);
     Duration const way = longest_way(setting);
@@ -76,6 +74,10 @@ BrokerMemory memory_of(const ProducerConfig& producer, const Setting& setting) {
     return memory;
 }
 
+bool has_idempotence(const RunConfig& config) {
+    return std::ranges::any_of(config.producers, &ProducerConfig::idempotent);
+}
+
 ClientConfig next_client(const Setting& setting, std::uint32_t id, Duration request_timeout,
                          Duration backoff) {
     ClientConfig client;
@@ -89,6 +91,9 @@ ClientConfig next_client(const Setting& setting, std::uint32_t id, Duration requ
         std::max(backoff, shortest_retry - Duration{setting.config.client_latency.largest()});
     if (setting.config.mixed_versions) {
         client.versions = draw_versions({client.seed, "client.versions", id});
+    }
+    if (setting.config.system != nullptr && !has_idempotence(setting.config)) {
+        client.versions.init_producer_id = ClientVersions::unused;
     }
     return client;
 }
@@ -130,6 +135,27 @@ bool has_admin(const RunConfig& config) {
 }
 
 }  // namespace
+
+const Distribution& read_times(const RunConfig& config) {
+    return config.disk_read ? *config.disk_read : config.disk_write;
+}
+
+Duration slowest(const RunConfig& config, const Distribution& operation) {
+    std::int64_t slowness = 1;
+    for (const DiskOfBroker& disk : config.disks) {
+        slowness = std::max(slowness, disk.slowness);
+    }
+    return Duration{operation.largest()} * slowness;
+}
+
+Duration harness_timeout(const Setting& setting) {
+    // An answer may take the client's round trip, the leader's round trip to confirm a read, and
+    // one disk read per partition, since the answers on a connection keep their order.
+    auto const partitions = static_cast<std::int64_t>(setting.topics.partitions().size());
+    Duration const answer = setting.network.largest_latency() * 4 +
+                            slowest(setting.config, read_times(setting.config)) * partitions;
+    return std::max(Duration{1'000'000'000}, answer * 2);
+}
 
 std::optional<Duration> shortest_offsets_retention(const RunConfig& config) {
     Duration const retention = config.tuning.groups.offsets_retention;
@@ -207,6 +233,7 @@ void ClientRoster::add_own_clients(const Setting& setting, ClientPort& port,
                                    const OnEffective& on_effective) {
     Duration const timeout = harness_timeout(setting);
     ProducerConfig settle;
+    settle.idempotent = setting.config.system == nullptr || has_idempotence(setting.config);
     settle.request_timeout = timeout;
     settle.retry_backoff = Duration{50'000'000};
     settle.delivery_timeout = Duration{3600'000'000'000};

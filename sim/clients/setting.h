@@ -1,10 +1,9 @@
-// Setting: the context that all parts of a run share. World owns the objects that it refers to.
+// Setting: the context of a run with Kafka clients. The run owns the objects that it refers to.
 #pragma once
 
 #include "broker_core/broker/topics.h"
 #include "sim/clients/recorder.h"
 #include "sim/kernel/run_context.h"
-#include "sim/world/outcome.h"
 
 namespace brokersim {
 

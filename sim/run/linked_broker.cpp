@@ -1,0 +1,37 @@
+// Runs a World to its end.
+#include "sim/run/linked_broker.h"
+
+#include "sim/run/play.h"
+#include "sim/run/story.h"
+#include "sim/world/world.h"
+
+namespace brokersim {
+namespace {
+
+RunResult play_broker(const Scenario& scenario, const RunConfig& config, const RunOptions& options,
+                      Trace& trace) {
+    Spilling const spilling{spill_file_for(options), options.spilling.bytes_min};
+    World world{config, options.checks, trace,
+                Intervention{options.branch, options.power_cut, options.disk_events, options.watch,
+                             spilling}};
+    if (trace.observer() != nullptr) {
+        trace.observer()->on_history(world.recorder().history());
+    }
+    world.run();
+    return result_of(
+        scenario, config, options, trace,
+        {world.outcome(), world.violations(), world.faults(), world.recorder().history(),
+         spilling.file != nullptr, [&world] { return world.imbalance(); }});
+}
+
+}  // namespace
+
+LinkedBroker linked_broker() {
+    return {
+        &play_broker,
+        [](StoryDetail detail, std::shared_ptr<SpillFile> file) -> std::unique_ptr<ClientStory> {
+            return std::make_unique<Story>(detail, std::move(file));
+        }};
+}
+
+}  // namespace brokersim

@@ -1,0 +1,22 @@
+// LinkedBroker: plays our broker under its oracle. The program of a user's system lacks it, and so
+// needs nothing of the broker's Raft, log or node.
+#pragma once
+
+#include "sim/run/client_story.h"
+#include "sim/run/run.h"
+
+#include <memory>
+
+namespace brokersim {
+
+struct LinkedBroker {
+    RunResult (*play)(const Scenario& scenario, const RunConfig& config, const RunOptions& options,
+                      Trace& trace);
+    std::unique_ptr<ClientStory> (*story)(StoryDetail detail, std::shared_ptr<SpillFile> file);
+};
+
+/// The library brokersim::run defines this. Without it, the parser accepts no scenario of the
+/// broker.
+[[gnu::weak]] LinkedBroker linked_broker() asm("brokersim_linked_broker");
+
+}  // namespace brokersim
