@@ -29,7 +29,7 @@ target_link_libraries(brokersim_sim
     INTERFACE brokersim::run brokersim::enumerate brokersim::reports brokersim::temporary_file)
 add_library(brokersim::sim ALIAS brokersim_sim)
 add_library(brokersim_command INTERFACE)
-target_link_libraries(brokersim_command INTERFACE brokersim::commands brokersim::sim)
+target_link_libraries(brokersim_command INTERFACE brokersim::broker_commands brokersim::sim)
 add_library(brokersim::command ALIAS brokersim_command)
 
 # `mutants run --patch` compiles this file alone, with the name of the planted bug.
@@ -49,7 +49,7 @@ if(TARGET brokersim_live)
     target_link_libraries(brokersim-live
         PRIVATE brokersim::live brokersim::commands brokersim::gzip CLI11::CLI11)
     brokersim_compile_fast(brokersim-live)
-    target_precompile_headers(brokersim-live REUSE_FROM brokersim_oracle)
+    target_precompile_headers(brokersim-live REUSE_FROM brokersim_rules)
     # With the brokers of the incident, whose scenarios people try first.
     add_custom_target(live DEPENDS brokersim-live brokerd)
     if(BROKERSIM_PLANTS)

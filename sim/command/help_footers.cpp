@@ -59,9 +59,6 @@ void add_help_footers(CLI::App& app) {
     app.get_subcommand("regress")->footer(
         "Exit codes: 0 every pinned failure is gone, 1 one is back, 5 there is no pin, 6 a pin is "
         "stale.");
-    app.get_subcommand("mutants")->get_subcommand("run")->footer(
-        "Exit codes: 1 a missed bug, a false alarm or a patch that no longer applies, 6 more than "
-        "one run in ten was void or inconclusive, 77 a bug is not built from these sources.");
 }
 
 }  // namespace brokersim

@@ -3,14 +3,12 @@
 #include "files/installation.h"
 #include "files/output.h"
 #include "scenarios/src/format/library.h"
+#include "sim/command/broker_cli.h"
 #include "sim/command/campaign_cli.h"
 #include "sim/command/check_cli.h"
 #include "sim/command/completion.h"
-#include "sim/command/enumerate_cli.h"
 #include "sim/command/finding_cli.h"
 #include "sim/command/help_footers.h"
-#include "sim/command/live_cli.h"
-#include "sim/command/mutants_cli.h"
 #include "sim/command/options.h"
 #include "sim/command/out_option.h"
 #include "sim/command/program.h"
@@ -128,10 +126,7 @@ int run_main(int argc, char** argv) {
 
     FindingCli const finding{app};
     CampaignCli const campaign{app};
-    EnumerateCli const enumerate{app};
-    MutantsCli const mutants{app};
-    LiveCli const live{app};
-
+    RunBrokerCommand const of_broker = &add_broker == nullptr ? nullptr : add_broker(app);
     CheckCli const check{app};
     ScenarioCli const scenario{app};
     take_from_environment(*run_app);
@@ -159,12 +154,8 @@ int run_main(int argc, char** argv) {
             code = finding.run(arguments);
         } else if (campaign.asked()) {
             code = campaign.run(arguments);
-        } else if (enumerate.asked()) {
-            code = enumerate.run(arguments);
-        } else if (mutants.asked()) {
-            code = mutants.run();
-        } else if (live.asked()) {
-            code = LiveCli::hand_over(arguments);
+        } else if (auto const done = of_broker ? of_broker(arguments) : std::nullopt) {
+            code = *done;
         } else if (scenario.asked()) {
             code = scenario.run(arguments);
         } else {

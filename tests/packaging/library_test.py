@@ -1,5 +1,7 @@
 """The libraries, as the CMake projects of users find or fetch them."""
 
+import re
+
 import pytest
 
 from environment import ROOT
@@ -70,3 +72,14 @@ def test_fetched_by_a_project(tmp_path):
     assert "libbrokersim_run.a" in needs
     needs = must("ninja", "-C", "build", "-t", "query", "own", cwd=tmp_path).stdout
     assert "libbrokersim_own_main.a" in needs
+
+    # Without the program that plays the broker, nothing compiles its logic or its oracle.
+    (tmp_path / "CMakeLists.txt").write_text("".join(
+        line for line in FETCHING.format(source=ROOT, commit=commit).splitlines(keepends=True)
+        if "(fetching main" not in line and "(fetching PRIVATE" not in line))
+    cmake("-B", "build", cwd=tmp_path)
+    commands = must("ninja", "-C", "build", "-t", "commands", "all", cwd=tmp_path).stdout
+    built = set(re.findall(r"/lib(broker\w+)\.a", commands))
+    assert "brokersim_kernel" in built
+    assert built.isdisjoint({"broker_raft", "broker_wal", "broker_node", "broker_server",
+                             "broker_groups", "brokersim_oracle", "brokersim_world"})

@@ -5,6 +5,7 @@
 #include "scenarios/src/format/key_tables.h"
 #include "scenarios/src/format/knobs.h"
 #include "scenarios/src/format/layout.h"
+#include "scenarios/src/format/library.h"
 #include "scenarios/src/format/systems.h"
 
 #include <fmt/format.h>
@@ -67,10 +68,9 @@ void check_why(Reading& in, Scenario& scenario) {
 }
 
 void read_system(Reading& in, Scenario& scenario) {
-    if (std::optional<std::string> const name = in.text("system")) {
-        scenario.system =
-            find_system(*name).value_or(nullptr);  // the parser reports an unknown one
-    }
+    std::string const name = in.text("system").value_or(own_system());
+    // The parser reports an unknown one.
+    scenario.system = name.empty() ? nullptr : find_system(name).value_or(nullptr);
 }
 
 std::string write_system(const Writing& /*out*/, const Scenario& scenario) {
@@ -143,7 +143,8 @@ constexpr Key<Scenario> file_rows[] = {
     key<Scenario>("extends", any,
         "scenarios to inherit from: a path relative to this file, a name, or a list of them"),
     key<Scenario>("system", text,
-        "the system under test: broker, libraft, sqlite, or your own; default: broker")
+        "the system under test: broker, plain-broker, libraft, sqlite, or your own; default: "
+        "broker, or in your own program its system")
         .read_by(read_system).written_by(write_system),
     section<&Scenario::cluster, cluster_keys>("cluster", "brokers, topics, network, disks, clocks"),
     section<&Scenario::workload, workload_keys>("workload", "what the clients do"),

@@ -3,6 +3,7 @@
 
 #include "faults/kinds.h"
 #include "scenarios/src/format/knobs.h"
+#include "scenarios/src/format/library.h"
 
 #include <fmt/format.h>
 
@@ -109,20 +110,22 @@ void load_systems_with(LoadSystem load) {
 }
 
 std::expected<const sys::Description*, std::string> find_system(const std::string& name) {
-    if (name == broker_name) {
+    bool const has_broker = own_system().empty();
+    if (name == broker_name && has_broker) {
         return nullptr;
     }
     Systems& all = systems();
     std::scoped_lock const lock{all.mutex};
-    std::string known{broker_name};
+    std::string known{has_broker ? broker_name : ""};
     for (const sys::Description& system : all.descriptions) {
         if (system.name == name) {
             return &system;
         }
-        known += ", " + system.name;
+        known += (known.empty() ? "" : ", ") + system.name;
     }
     std::expected<sys::Description, std::string> loaded =
-        all.load != nullptr && is_name(name, '-') ? all.load(name) : std::unexpected{""};
+        all.load != nullptr && has_broker && is_name(name, '-') ? all.load(name)
+                                                                : std::unexpected{""};
     if (!loaded) {
         return std::unexpected{loaded.error().empty() ? "this program has: " + known
                                                       : loaded.error()};

@@ -4,7 +4,6 @@
 #include "broker_core/base/check.h"
 #include "scenarios/src/format/extends.h"
 #include "scenarios/src/format/layout.h"
-#include "scenarios/src/format/library.h"
 #include "scenarios/src/load/parser.h"
 #include "scenarios/src/syntax/diagnostic.h"
 #include "scenarios/src/syntax/json_reader.h"
@@ -52,15 +51,12 @@ std::string new_scenario(const NewScenario& what, const Scenario& from) {
     line("format", "1");
     line("name", quote_json(what.name));
     // A system may have no leader, and has none of the broker's probes.
-    bool const is_broker = from.system == nullptr && own_system().empty();
+    bool const is_broker = from.system == nullptr;
     line("why", quote_json(fmt::format(
                     "{} loses power during a sync: no acknowledged message may be lost.",
                     is_broker ? "The leader" : "A node")));
     line("tags", R"(["mine"])");
     line("extends", quote_json(what.base));
-    if (from.system == nullptr && !is_broker) {
-        line("system", quote_json(own_system()));
-    }
     if (!from.plant.empty()) {
         line("plant", "null");
     }
