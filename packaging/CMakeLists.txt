@@ -54,6 +54,8 @@ install(FILES ${PROJECT_SOURCE_DIR}/scenarios/scenario.v1.schema.json
 install(FILES ${PROJECT_SOURCE_DIR}/reports/import/recorder.py
     DESTINATION share/brokersim/reports/import)
 install(FILES ${PROJECT_SOURCE_DIR}/reports/recorder.py DESTINATION share/brokersim/reports)
+install(DIRECTORY ${PROJECT_SOURCE_DIR}/sim/campaign/ready DESTINATION share/brokersim/sim/campaign
+    USE_SOURCE_PERMISSIONS PATTERN __pycache__ EXCLUDE)
 install(CODE [[brokersim_install_manual("${CMAKE_INSTALL_PREFIX}/share/brokersim")]])
 
 # Planted bugs, on request: cmake --install FOLDER --component planted. They are not part of `all`.

@@ -1,6 +1,7 @@
 # Every night: four machines share a campaign, and a fifth merges their results.
 # Copy it to .github/workflows/. With the repository variable BROKERSIM_TICKETS=true, it also keeps
 # one issue for each bug.
+# The repository variable BROKERSIM_IMAGE names a Debian 12 image with GCC 16 and CMake 4.4.
 name: nightly campaign
 on:
   schedule:
@@ -12,7 +13,7 @@ permissions:
 jobs:
   part:
     runs-on: ubuntu-latest
-    container: debian:12
+    container: ${{ vars.BROKERSIM_IMAGE }}
     timeout-minutes: 350
     strategy:
       fail-fast: false
@@ -46,7 +47,7 @@ jobs:
     needs: part
     if: always()
     runs-on: ubuntu-latest
-    container: debian:12
+    container: ${{ vars.BROKERSIM_IMAGE }}
     permissions:
       contents: read
       issues: write

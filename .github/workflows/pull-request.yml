@@ -1,6 +1,7 @@
 # Every pull request: five minutes of the scenarios with the tag "pr", with seeds of its own.
 # It is red only for bugs that the last nightly campaign did not have.
 # Copy it to .github/workflows/.
+# The repository variable BROKERSIM_IMAGE names a Debian 12 image with GCC 16 and CMake 4.4.
 name: campaign
 on: pull_request
 permissions:
@@ -9,7 +10,7 @@ permissions:
 jobs:
   campaign:
     runs-on: ubuntu-latest
-    container: debian:12
+    container: ${{ vars.BROKERSIM_IMAGE }}
     timeout-minutes: 45
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends git ca-certificates

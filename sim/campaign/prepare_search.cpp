@@ -45,6 +45,14 @@ std::expected<ChangedLines, std::string> find_changes(const std::string& commit)
 
 ExitCode prepare_search(const CampaignCommand& command, PreparedCampaign& campaign) {
     reports::Manifest& manifest = campaign.manifest;
+    if (!manifest.plays_broker() && command.since.empty()) {
+        // The ready CI files ask a quarter of their shards for a guided search.
+        if (command.search == "guided" || !command.corpus.empty()) {
+            say("brokersim: only the broker reports its coverage, so the search is random\n");
+        }
+        manifest.is_guided = false;
+        return ExitCode::ok;
+    }
     bool const has_options = !command.corpus.empty() || !command.since.empty();
     bool const is_asked = command.search == "guided" || has_options;
     std::string const obstacle = command.search == "random"

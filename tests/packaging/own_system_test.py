@@ -1,6 +1,7 @@
 """The tutorial of docs/how-to/test-your-system.md, against the installed package."""
 
 import re
+import shutil
 
 from environment import ROOT
 from installing import call, cmake, install, must
@@ -44,6 +45,25 @@ def follow_tutorial(project, home):
     return source
 
 
+def play_ready_files(project, home):
+    """Each call of ./dev in the installed templates, with the budget of a second."""
+    (project / "dev").chmod(0o755)
+    ready = home / ".local/share/brokersim/sim/campaign/ready"
+    for name in ("github-nightly", "github-pull-request", "gitlab-ci"):
+        text = re.sub(r"\n +(--|\$\{)", r" \1", (ready / f"{name}.yml").read_text())
+        commands = re.findall(r"\./dev .*", re.sub(r"--budget \w+", "--budget 1s", text))
+        assert commands
+        for command in commands:
+            for part in "1234" if "runs/part-$" in command else "1":
+                corpus = "runs/previous" if part == "4" else ""
+                of_gitlab = {"GITLAB_CI": "true", "CI_NODE_TOTAL": "4", "CI_NODE_INDEX": part}
+                must("sh", "-ec", command, cwd=project, HOME=str(home), PART=part, SEED="7",
+                     GITHUB_RUN_ID="7", CI_PIPELINE_ID="7", CORPUS=corpus, corpus=corpus,
+                     **(of_gitlab if name == "gitlab-ci" else {}))
+        for folder in project.glob("runs/part-*"):
+            shutil.rmtree(folder)
+
+
 def test_tutorial(tmp_path):
     install(tmp_path / ".local")
     install(tmp_path / ".local", "--component", "development")
@@ -52,6 +72,13 @@ def test_tutorial(tmp_path):
     source = follow_tutorial(project, tmp_path)
     must(PROGRAM, "scenario", "new", "mine", cwd=project)
     must(PROGRAM, "run", "mine", "--seeds", 5, cwd=project)
+
+    assert "mutants" not in must(PROGRAM, "--help", cwd=project).stdout
+    (project / "scenarios/mine.json").write_text(
+        '{"format": 1, "name": "mine", "why": "A test.", "system": "broker"}')
+    assert "this program has: tinylog" in must(PROGRAM, "run", "mine", cwd=project, code=3).stderr
+    (project / "scenarios/mine.json").unlink()
+    play_ready_files(project, tmp_path)
 
     # The same system, with further mistakes that a setting turns on.
     build(project, source.replace("    void heartbeat() {\n", """    void heartbeat() {

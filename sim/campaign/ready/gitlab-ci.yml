@@ -1,8 +1,9 @@
 # Scheduled pipelines: four jobs share a campaign, and a fifth merges their results.
 # Include it from .gitlab-ci.yml, or copy it there. If the variable TICKET_TOKEN holds a project
 # access token with the scope "api", it also keeps one issue for each bug.
+# The variable BROKERSIM_IMAGE names a Debian 12 image with GCC 16 and CMake 4.4.
 campaign:
-  image: debian:12
+  image: $BROKERSIM_IMAGE
   stage: test
   parallel: 4
   # GitLab's hosted runners end a job after three hours, and then upload nothing. So the script has
@@ -23,7 +24,7 @@ campaign:
     paths: [runs/part-*]
 
 merge:
-  image: debian:12
+  image: $BROKERSIM_IMAGE
   stage: deploy
   rules:
     - if: $CI_PIPELINE_SOURCE == "schedule"
