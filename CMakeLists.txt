@@ -79,6 +79,8 @@ find_package(SQLite3 3.40 REQUIRED)
 find_path(PCG_INCLUDE_DIR pcg_random.hpp REQUIRED)
 find_library(CSV_LIBRARY csv REQUIRED)
 find_library(RE2_LIBRARY re2 REQUIRED)
+# Static, so that machines which only run the programs need no Boost.
+find_library(CONTEXT_LIBRARY libboost_context.a REQUIRED)
 # The codecs of Kafka's record batches. Not every system has CMake packages for them.
 find_package(ZLIB REQUIRED)
 find_library(SNAPPY_LIBRARY snappy REQUIRED)

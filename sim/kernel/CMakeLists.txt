@@ -4,4 +4,4 @@ brokersim_library(brokersim_kernel brokersim::kernel
             simulation.cpp
             system_admin.cpp system_node.cpp system_nodes.cpp system_view.cpp values.cpp
             workload.cpp
-    LINK brokersim::fault_engine brokersim::history brokersim::rules stdc++exp)
+    LINK brokersim::fault_engine brokersim::history brokersim::rules stdc++exp ${CONTEXT_LIBRARY})

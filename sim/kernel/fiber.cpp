@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <bit>
+#include <boost/context/detail/fcontext.hpp>
 #include <csignal>
 #include <cstdio>
 #include <cstdlib>
@@ -31,6 +32,17 @@ void* open_symbols(const char* program, int is_threaded, OnError on_error,
                    void* data) asm("__glibcxx_backtrace_create_state");
 int visit_places(void* symbols, std::uintptr_t address, OnPlace on_place, OnError on_error,
                  void* data) asm("__glibcxx_backtrace_pcinfo");
+
+// AddressSanitizer must know which stack is in use. A user's program may have it even if this
+// library was built without it.
+[[gnu::weak]] void begin_switch(void** fake_stack, const void* stack,
+                                std::size_t bytes) asm("__sanitizer_start_switch_fiber");
+[[gnu::weak]] void end_switch(void* fake_stack, const void** former_stack,
+                              std::size_t* former_bytes) asm("__sanitizer_finish_switch_fiber");
+[[gnu::weak]] void unpoison(const void* memory,
+                            std::size_t bytes) asm("__asan_unpoison_memory_region");
+
+namespace context = boost::context::detail;
 
 namespace {
 
@@ -182,6 +194,9 @@ void add_backtrace(Mishap& mishap) {
         }
     }
     for (const Frame& frame : frames) {
+        if (frame.text.starts_with("brokersim::Fiber::main")) {
+            break;  // the stack begins here
+        }
         // An endless loop is interrupted in any of its functions.
         if (frame.is_foreign && mishap.backtrace.empty() && mishap.kind != "endless_loop") {
             mishap.function = frame.name;
@@ -207,6 +222,21 @@ void* new_stack() {
         throw std::bad_alloc{};
     }
     return stack;
+}
+
+/// Continues the context `to`, which lies on `stack`. Returns the context that jumps back, and
+/// stores the place of its stack.
+void* jump(void* to, const void* stack, std::size_t bytes, const void** former_stack,
+           std::size_t* former_bytes) {
+    void* fake_stack = nullptr;
+    if (&begin_switch != nullptr) {
+        begin_switch(&fake_stack, stack, bytes);
+    }
+    void* const from = context::jump_fcontext(to, nullptr).fctx;
+    if (&end_switch != nullptr) {
+        end_switch(fake_stack, former_stack, former_bytes);
+    }
+    return from;
 }
 
 std::string exception_text() {
@@ -279,12 +309,18 @@ Fiber::~Fiber() {
     state.free_stacks.push_back(stack_);
 }
 
+struct FiberEntry {
+    static void enter(context::transfer_t from) { state.running->main(from.fctx); }
+};
+
 void Fiber::run(std::function<void()> task) {
     task_ = std::move(task);
-    if (!std::exchange(is_ready_, true)) {
-        getcontext(&own_);
-        own_.uc_stack = {.ss_sp = stack_, .ss_size = stack_bytes};
-        makecontext(&own_, &main, 0);
+    if (own_ == nullptr) {
+        if (&unpoison != nullptr) {
+            unpoison(stack_, stack_bytes);  // of frames that never returned
+        }
+        own_ = context::make_fcontext(static_cast<char*>(stack_) + stack_bytes, stack_bytes,
+                                      &FiberEntry::enter);
         exceptions_ = {};
     }
     resume();
@@ -299,21 +335,26 @@ void Fiber::resume() {
     state.ticks = 0;
     swap_exceptions();
     state.running = this;
-    swapcontext(&caller_, &own_);
+    void* const left = jump(own_, stack_, stack_bytes, nullptr, nullptr);
     state.running = nullptr;
+    own_ = failed_as_ == nullptr ? left : nullptr;
     swap_exceptions();
 }
 
-void Fiber::main() {
-    Fiber& fiber = *state.running;
+void Fiber::main(void* caller) {
+    caller_ = caller;
+    if (&end_switch != nullptr) {
+        end_switch(nullptr, &caller_stack_, &caller_stack_bytes_);
+    }
     while (true) {
-        std::exchange(fiber.task_, {})();
-        fiber.leave();
+        std::exchange(task_, {})();
+        leave();
     }
 }
 
 void Fiber::leave() {
-    swapcontext(&own_, &caller_);
+    caller_ =
+        jump(caller_, caller_stack_, caller_stack_bytes_, &caller_stack_, &caller_stack_bytes_);
 }
 
 void Fiber::wait() {
@@ -326,8 +367,14 @@ void Fiber::fail(const char* kind, std::string_view text) {
     state.keep_backtrace();
     failed_as_ = kind;
     failure_[text.copy(failure_.data(), failure_.size() - 1)] = '\0';
-    is_ready_ = false;
-    setcontext(&caller_);
+    // The handler of a signal never returns, which would unblock it.
+    sigset_t handled;
+    sigemptyset(&handled);
+    for (int const signal : signals) {
+        sigaddset(&handled, signal);
+    }
+    pthread_sigmask(SIG_UNBLOCK, &handled, nullptr);
+    leave();
     std::abort();
 }
 

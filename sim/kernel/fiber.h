@@ -11,7 +11,6 @@
 #include <optional>
 #include <string>
 #include <string_view>
-#include <ucontext.h>
 
 namespace brokersim {
 
@@ -57,14 +56,17 @@ public:
     [[noreturn]] void fail(const char* kind, std::string_view text);
 
 private:
-    static void main();
+    friend struct FiberEntry;
+    [[noreturn]] void main(void* caller);
     void leave();
 
     void* stack_;
-    ucontext_t own_{};
-    ucontext_t caller_{};
+    // Contexts of Boost.Context. swapcontext() would make a system call at each switch.
+    void* own_ = nullptr;  // continues in main() or wait(); nullptr: must be made anew
+    void* caller_ = nullptr;
+    const void* caller_stack_ = nullptr;  // these two are for AddressSanitizer
+    std::size_t caller_stack_bytes_ = 0;
     std::function<void()> task_;
-    bool is_ready_ = false;  // own_ continues in main() or wait()
     bool waits_ = false;
     /// The C++ runtime's list of caught exceptions, which belongs to a stack.
     std::array<void*, 2> exceptions_{};
