@@ -1,7 +1,7 @@
 # The same seed gives the same trace hash in other environments and from other compilers.
 # Builds without tests have this target, too.
 add_executable(trace_hashes EXCLUDE_FROM_ALL trace_hashes.cpp)
-target_link_libraries(trace_hashes PRIVATE brokersim::enumerate)
+target_link_libraries(trace_hashes PRIVATE brokersim::enumerate brokersim::plain_broker)
 target_precompile_headers(trace_hashes REUSE_FROM brokersim_rules)
 if(NOT BROKERSIM_TESTS)
     return()

@@ -25,11 +25,11 @@ unset "${!BROKERSIM_@}"  # they are options of `run`
 logs=$library/enumerate
 if [ "$what" = environments ]; then
     scenarios=("swarm/quick-swarm 20" "swarm/nightly-swarm 5" "swarm/focus-swarm 10"
-        "bench/standard 5")
+        "bench/standard 5" "../systems/plain-broker-swarm 10")
     enumerated=("none $logs/small-log-cut-and-rolled" "shaped $logs/small-log-behind-a-base")
 else
     scenarios=("swarm/quick-swarm 10" "swarm/nightly-swarm 2" "swarm/focus-swarm 5"
-        "bench/standard 2")
+        "bench/standard 2" "../systems/plain-broker-swarm 4")
     enumerated=("none $logs/small-log-behind-a-base" "shaped $here/two-records")
 fi
 

@@ -3,10 +3,12 @@
 //
 // usage: trace_hashes run SCENARIO SEED SEEDS
 //        trace_hashes enumerate SCENARIO SEED none|shaped
+#include "scenarios/src/format/systems.h"
 #include "scenarios/src/load/parser.h"
 #include "sim/enumerate/enumeration.h"
 #include "sim/harness/seed_plan.h"
 #include "sim/run/run.h"
+#include "systems/broker/plain_broker.h"
 
 #include <fmt/core.h>
 
@@ -37,6 +39,7 @@ void print_enumeration(const Scenario& scenario, std::uint64_t seed, enumeration
 
 int main(int count, char** words) try {
     std::vector<std::string> const arguments(words + 1, words + count);
+    add_system(plain_broker::description());
     Scenario const scenario = parse_scenario(arguments.at(1)).scenario.value();
     std::uint64_t const seed = std::stoull(arguments.at(2));
     if (arguments.at(0) == "run") {
