@@ -168,7 +168,7 @@ Cause cause_of_message(const Timeline& timeline, const Failure& failure, const L
         return cause_of_absence(ladder, failure.node, until);
     }
     if (is_copy(failure.violated)) {
-        return cause_of_copies(ladder);
+        return cause_of_copies(timeline, ladder);
     }
     return is_about_storage(failure.violated) ? cause_of_loss(timeline, ladder, until)
                                               : Cause::none;
@@ -193,7 +193,12 @@ std::string cause_of(const Timeline& timeline, const Failure& failure, const Dia
     if (!failure.detail.empty()) {
         return failure.detail;
     }
-    if (std::string_view const usual = cause_of_rule(failure.violated); !usual.empty()) {
+    // What is usual for the broker would be a guess for another system.
+    bool const is_guess =
+        !timeline.shows(Step::written) &&
+        is_one_of(failure.violated, {"LOST_ACKED", "READ_THEN_LOST", "DUPLICATE"});
+    if (std::string_view const usual = cause_of_rule(failure.violated);
+        !usual.empty() && !is_guess) {
         return std::string{usual};
     }
     std::string_view const state_change = state_change_of(timeline, failure);

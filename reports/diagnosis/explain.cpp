@@ -100,7 +100,7 @@ void rung_lines(std::string& text, const Timeline& timeline, const Ladder& ladde
     Copy const all{.rungs = rungs};
     auto const missing = [&](Step step, std::size_t needed, std::uint64_t until, bool ever) {
         std::size_t const have = all.holders(step, until);
-        if (have >= needed) {
+        if (have >= needed || !timeline.shows(step)) {
             return;
         }
         if (all.first(step) == nullptr) {
@@ -164,25 +164,25 @@ void copies_text(std::string& text, const Timeline& timeline, const Ladder& ladd
         return;
     }
     const auto& [a, b] = *duplicate;
-    auto const admissions =
-        std::count_if(ladder.requests.begin(), ladder.requests.end(),
-                      [](const Rung& rung) { return rung.step == Step::admitted; });
+    Step const admission = step_of_admission(timeline);
+    auto const admissions = std::ranges::count(ladder.requests, admission, &Rung::step);
     broker::append_text(
         text,
         "  the copies diverge at the append: n{}/{} wrote entry {} at event {}, n{}/{} wrote "
         "entry {} at event {}; {}\n",
         a.node, a.incarnation, a.index, a.event, b.node, b.incarnation, b.index, b.event,
-        admissions > 1 ? fmt::format("the message was admitted {} times: the retry was not "
+        admissions > 1 ? fmt::format("the message was {} {} times: the retry was not "
                                      "recognised as a duplicate",
-                                     admissions)
-                       : "it was admitted once: the second append has no request of its own");
+                                     name_of(admission), admissions)
+                       : fmt::format("it was {} once: the second append has no request of its own",
+                                     name_of(admission)));
 }
 
 std::string change_words(const Timeline& timeline, const Moment& moment) {
     switch (moment.change) {
         case Change::phase:
             return moment.text == "heal"    ? "all faults end, and the cluster has time to recover"
-                   : moment.text == "drain" ? "the time to recover is over"
+                   : moment.text == "drain" ? "the final read begins"
                    : moment.text == "run"   ? "the workload begins"
                                             : fmt::format("the {} phase begins", moment.text);
         case Change::started:
@@ -279,9 +279,12 @@ std::string storage_text(const Timeline& timeline, const Ladder& ladder, std::ui
         synced = std::max(synced, copy.holders(Step::synced, event));
         written = std::max(written, copy.holders(Step::written, event));
     }
+    const Partition& partition = timeline.partitions[timeline.messages[ladder.message].partition];
+    if (!timeline.shows(Step::written)) {
+        return fmt::format("synced on {} of {} brokers", synced, partition.replicas);
+    }
     // Do not count an entry that is truncated but still on disk because the truncation is unsynced.
     synced = std::min(synced, written);
-    const Partition& partition = timeline.partitions[timeline.messages[ladder.message].partition];
     // Replicas may have been added during the run, so more brokers can hold the message than the
     // replication factor says.
     bool const has_grown = written > partition.replicas;
@@ -326,9 +329,9 @@ std::string cause_sentence(const Timeline& timeline, const Diagnosis& diagnosis)
         return fmt::format("it was appended as entry {} at event {} and as entry {} at event {}",
                            first.index, first.event, second.index, second.event);
     }
-    if (!timeline.shows_storage && first_ack != nullptr) {
+    if (!timeline.shows(Step::synced) && first_ack != nullptr) {
         text = fmt::format("n{} sent success at event {}", first_ack->node, first_ack->event);
-    } else if (timeline.shows_storage && diagnosis.is_harmless_to_clients &&
+    } else if (timeline.shows(Step::synced) && diagnosis.is_harmless_to_clients &&
                (first_ack == nullptr || first_ack->event != diagnosis.event)) {
         text = fmt::format("at event {} the message was {}", diagnosis.event,
                            storage_text(timeline, ladder, diagnosis.event));

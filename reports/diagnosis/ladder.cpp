@@ -115,7 +115,7 @@ std::string_view name_of(Cause cause) {
 }
 
 Cause cause_of_loss(const Timeline& timeline, const Ladder& ladder, std::uint64_t until) {
-    if (!timeline.shows_storage) {
+    if (!timeline.shows(Step::synced)) {
         return Cause::none;
     }
     const Rung* const first_ack = ladder.first_ack();
@@ -126,7 +126,8 @@ Cause cause_of_loss(const Timeline& timeline, const Ladder& ladder, std::uint64_
         return std::any_of(ladder.copies.begin(), ladder.copies.end(), holds);
     };
     constexpr std::uint64_t ever = std::numeric_limits<std::uint64_t>::max();
-    if (!any([](const Copy& copy) { return copy.first(Step::written) != nullptr; })) {
+    if (timeline.shows(Step::written) &&
+        !any([](const Copy& copy) { return copy.first(Step::written) != nullptr; })) {
         return Cause::never_written;
     }
     if (!any([&](const Copy& copy) { return copy.brokers(Step::synced, when) >= quorum; })) {
@@ -134,7 +135,8 @@ Cause cause_of_loss(const Timeline& timeline, const Ladder& ladder, std::uint64_
         // ever did.
         return Cause::acked_unsynced;
     }
-    if (!any([&](const Copy& copy) { return copy.brokers(Step::committed, when) >= 1; })) {
+    if (timeline.shows(Step::committed) &&
+        !any([&](const Copy& copy) { return copy.brokers(Step::committed, when) >= 1; })) {
         return Cause::acked_uncommitted;
     }
     bool const cut = any([&](const Copy& copy) {
@@ -168,10 +170,13 @@ Cause cause_of_absence(const Ladder& ladder, std::uint32_t node, std::uint64_t u
     return cause;
 }
 
-Cause cause_of_copies(const Ladder& ladder) {
+Step step_of_admission(const Timeline& timeline) {
+    return timeline.shows(Step::admitted) ? Step::admitted : Step::received;
+}
+
+Cause cause_of_copies(const Timeline& timeline, const Ladder& ladder) {
     auto const admitted =
-        std::count_if(ladder.requests.begin(), ladder.requests.end(),
-                      [](const Rung& rung) { return rung.step == Step::admitted; });
+        std::ranges::count(ladder.requests, step_of_admission(timeline), &Rung::step);
     if (ladder.copies.size() <= 1) {
         return Cause::none;
     }

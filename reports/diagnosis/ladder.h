@@ -60,7 +60,9 @@ std::string_view name_of(Cause cause);
 Cause cause_of_loss(const Timeline& timeline, const Ladder& ladder, std::uint64_t until);
 /// Why broker `node`, which once had the message's entry, lacks it on disk at event `until`.
 Cause cause_of_absence(const Ladder& ladder, std::uint32_t node, std::uint64_t until);
+/// The last station of a request before the log that the run shows.
+Step step_of_admission(const Timeline& timeline);
 /// Why the message is in the log more than once.
-Cause cause_of_copies(const Ladder& ladder);
+Cause cause_of_copies(const Timeline& timeline, const Ladder& ladder);
 
 }  // namespace brokersim::reports

@@ -7,6 +7,7 @@
 #include "reports/history/history.h"
 
 #include <algorithm>
+#include <array>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -262,9 +263,12 @@ struct Timeline {
     std::vector<GroupClient> group_clients{};
     std::vector<GroupStep> group_steps{};           // ascending by event and op; an excerpt has all
     std::map<std::uint32_t, Acks> producer_acks{};  // by TracedMessage::producer
-    /// False for a system that never says what it has stored. A missing rung then proves nothing.
-    bool shows_storage = true;
+    /// By Step: stations that a system does not report, so that a missing rung proves nothing.
+    std::array<bool, step_count> hidden_steps{};
 
+    [[nodiscard]] bool shows(Step step) const {
+        return !hidden_steps[static_cast<std::size_t>(step)];
+    }
     [[nodiscard]] std::optional<std::uint32_t> find(std::uint32_t producer,
                                                     std::uint32_t sequence) const;
     /// Finds the message with the name "PRODUCER/SEQUENCE" or "RUN/PRODUCER/SEQUENCE" (RUN must be

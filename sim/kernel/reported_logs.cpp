@@ -266,7 +266,6 @@ void ReportedLogs::stored(std::uint32_t node, std::uint64_t index) {
             known->second.stored_by |= 1U << node;
         }
     }
-    rungs(node, own, Step::written, own.stored, index);
     rungs(node, own, Step::synced, own.stored, index);
     own.stored = index;
 }

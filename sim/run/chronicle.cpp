@@ -90,7 +90,10 @@ void Chronicle::begin_logs(std::uint32_t nodes, std::span<const std::string> lab
     }
     record_.outline.brokers = nodes;
     record_.outline.run = run;
-    record_.outline.shows_storage = false;
+    for (Step const step :
+         {Step::admitted, Step::appended, Step::written, Step::synced, Step::committed}) {
+        record_.outline.hidden_steps[static_cast<std::size_t>(step)] = true;  // until a fact has it
+    }
 }
 
 void Chronicle::on_moment(const reports::Moment& moment) {
@@ -109,7 +112,7 @@ void Chronicle::on_moment(const reports::Moment& moment) {
 void Chronicle::on_rung(const reports::TracedMessage& message, const reports::Rung& facts) {
     std::uint32_t const id = messages_->id_of(message);
     record_.outline.producer_acks[message.producer] = reports::Acks::all;
-    record_.outline.shows_storage |= facts.step == Step::synced;
+    record_.outline.hidden_steps[static_cast<std::size_t>(facts.step)] = false;
     rung(facts.step, {&id, 1}, facts);
 }
 
