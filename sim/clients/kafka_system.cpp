@@ -143,7 +143,7 @@ void KafkaSystem::drain() {
     clients_.settle_producer()
         .give_up();  // else it might be acknowledged past the end that is read
     for (sys::LogId log = 0; log < run_.logs.size(); ++log) {
-        clients_.drain().read_past(log, *clients_.settle_producer().last_offset(log));
+        clients_.drain().expect_all(log, *clients_.settle_producer().last_offset(log));
     }
     clients_.drain().begin();
 }

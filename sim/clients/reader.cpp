@@ -316,7 +316,7 @@ void Reader::on_offset(std::uint32_t index, std::int64_t offset) {
                       [start](const reports::Record& record) { return record.offset < start; });
         std::erase_if(partition.control, [start](std::int64_t at) { return at < start; });
         std::erase_if(partition.corrupt, [start](std::int64_t at) { return at < start; });
-    } else if (offset < partition.end_min) {
+    } else if (partition.owed && offset <= *partition.owed) {
         cluster_.forget_leader(index);
         cluster_.next_contact();
         back_off(partition);
@@ -409,7 +409,7 @@ void Reader::write_drain(std::uint32_t index) {
     std::erase_if(partition.control, [end](std::int64_t offset) { return offset >= end; });
     std::erase_if(partition.corrupt, [end](std::int64_t offset) { return offset >= end; });
     reports::Drain drain{recorder_.key(index),
-                         partition.start,
+                         partition.owed ? 0 : partition.start,
                          end,
                          partition.records,
                          partition.control,

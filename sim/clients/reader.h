@@ -47,10 +47,11 @@ public:
     /// Excludes an unreadable partition from the drain (the final read) and from the history. Call
     /// before begin().
     void leave_out(std::uint32_t partition) { partitions_[partition].complete = true; }
-    /// The drain takes no end of the partition that lacks this offset: a deposed leader may name
-    /// one. Call before begin().
-    void read_past(std::uint32_t partition, std::int64_t offset) {
-        partitions_[partition].end_min = offset + 1;
+    /// The partition must have all records from its first up to this offset. So the drain takes no
+    /// lower end, which a deposed leader may name, and a later log start excuses no loss. Call
+    /// before begin().
+    void expect_all(std::uint32_t partition, std::int64_t offset) {
+        partitions_[partition].owed = offset;
     }
     [[nodiscard]] bool is_complete(std::uint32_t partition) const {
         return partitions_[partition].complete;
@@ -81,7 +82,7 @@ private:
         std::int64_t moves = 0;                 // fetches that advanced the position
         std::int64_t epoch = -1;                // leader epoch of the last response; -1: unknown
         std::optional<std::int64_t> end;
-        std::int64_t end_min = INT64_MIN;
+        std::optional<std::int64_t> owed;      // see expect_all()
         std::vector<reports::Record> records;  // drain: all records read so far
         std::vector<std::int64_t> control;
         std::vector<std::int64_t> corrupt;
