@@ -20,7 +20,8 @@ def sqlite_with(folder, **settings):
 
 
 def test_sqlite_keeps_its_rows_with_durable_settings(tmp_path):
-    assert run("run", "sqlite-swarm", "--seeds", 500, "--out", tmp_path).returncode == 0
+    """A campaign would also be red if its swarm drew faults that cannot act on one node."""
+    assert campaign(tmp_path / "night", "--seeds", 600, scenarios=("sqlite-swarm",)).returncode == 0
 
 
 @pytest.mark.parametrize("mode, synchronous", [("delete", "off"), ("wal", "normal")])

@@ -33,7 +33,12 @@ Duration tenths(Duration timeout, std::int64_t tenths_of_it) {
 }
 
 bool fits(const FaultPhase& phase, FaultKind kind) {
-    return phase.system == nullptr || why_unfit(*phase.system, kind).empty();
+    using enum FaultKind;
+    constexpr std::array between_nodes = {partition, drop,      duplicate, reorder,
+                                          clog,      bandwidth, flap,      start_order};
+    return phase.system == nullptr ||
+           (why_unfit(*phase.system, kind).empty() &&
+            (phase.brokers > 1 || !std::ranges::contains(between_nodes, kind)));
 }
 
 /// Draws the chaos windows: the periods of the run phase in which faults occur. Quiet periods lie
