@@ -97,6 +97,7 @@ bool Tally::add(const SeedOutcome& outcome, const std::function<RunResult()>& wh
     }
     reports::add_checks(checks_, result.checks);
     probes_.add(outcome.probes);
+    reports::add_checks(system_probes_, outcome.system_probes);
     bool const expected = result.expected;
     if (!expected && !result.violated.empty()) {
         if (other_violations_.empty()) {
@@ -148,11 +149,13 @@ bool Tally::is_one_too_many(const reports::SeedResult& result) const {
 }
 
 void Tally::print_counters(const ScenarioOutcome& outcome) const {
+    reports::CheckCounts const probes =
+        loaded_.scenario.system == nullptr ? probe_counts(probes_) : system_probes_;
     if (command_.json) {
         const std::string& name = loaded_.scenario.name;
         print_json_line(fault_line(name, outcome.runs, faults_));
         print_json_line(check_line(name, outcome.runs, checks_));
-        print_json_line(probe_line(name, outcome.runs, probe_counts(probes_)));
+        print_json_line(probe_line(name, outcome.runs, probes));
     } else if (!command_.counters) {
         for (const auto& [kind, sums] : faults_) {
             std::string const weak = reports::weakness_of(kind, sums);
@@ -161,9 +164,7 @@ void Tally::print_counters(const ScenarioOutcome& outcome) const {
     } else {
         say(faults_.empty() ? "" : fault_table(faults_, outcome.runs));
         say(reports::check_table(checks_));
-        if (loaded_.scenario.system == nullptr) {
-            say(reports::check_table(probe_counts(probes_), "probes", "not reached"));
-        }
+        say(reports::check_table(probes, "probes", "not reached"));
     }
 }
 

@@ -90,6 +90,7 @@ private:
     FaultTotals faults_;
     reports::CheckCounts checks_;
     broker::Probes probes_;
+    reports::CheckCounts system_probes_;
     std::size_t done_ = 0;
     std::uint64_t found_ = 0;  // seeds that ended as expected
     bool has_given_up_ = false;

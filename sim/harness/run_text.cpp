@@ -262,6 +262,9 @@ std::string report_text(const RunResult& result) {
         broker::append_text(text, "  {}\n", failed);
     }
     text += reports::check_table(result.check_counts());
+    if (!result.system.empty()) {
+        return text + reports::check_table(result.system_probes, "probes", "not reached");
+    }
     text += metrics_text(result.metrics);
     append_probes(text, result.lives);
     broker::append_text(text, "not simulated: {}\n", what_is_missing([&](FaultKind kind) {

@@ -64,9 +64,6 @@ reports::SeedResult seed_result_of(const Scenario& scenario, const RunOptions& o
         }
     }
     seed.checks = run.check_counts();
-    if (scenario.system != nullptr) {  // most rules are of the broker alone
-        std::erase_if(seed.checks, [](const reports::CheckCount& one) { return one.times == 0; });
-    }
     seed.sometimes = sometimes_reached(scenario, run);
     return seed;
 }
@@ -77,6 +74,7 @@ SeedOutcome outcome_of(const Scenario& scenario, const RunOptions& options, cons
     for (const NodeLife& life : run.lives) {
         outcome.probes.add(life.probes);
     }
+    outcome.system_probes = run.system_probes;
     outcome.has_faults = !run.plan.empty();
     outcome.is_beyond_budget = !run.excesses.empty();
     outcome.is_unavailable = !run.excuses.empty();
@@ -89,8 +87,13 @@ std::string encode_outcome(const SeedOutcome& outcome) {
         probes.push_back(outcome.probes.count(static_cast<broker::Probe>(i)));
     }
     using Json = nlohmann::ordered_json;
+    Json of_system = Json::array();
+    for (const auto& [name, times] : outcome.system_probes) {
+        of_system.push_back(Json::array({name, times}));
+    }
     return Json{{"result", reports::to_json(outcome.result)},
                 {"probes", probes},
+                {"system_probes", of_system},
                 {"faults", outcome.has_faults},
                 {"beyond", outcome.is_beyond_budget},
                 {"unavailable", outcome.is_unavailable},
@@ -109,6 +112,10 @@ std::optional<SeedOutcome> decode_outcome(const std::string& line) {
     for (std::size_t i = 0; i < broker::probe_count; ++i) {
         outcome.probes.reached(static_cast<broker::Probe>(i),
                                json->at("probes").at(i).get<std::uint64_t>());
+    }
+    for (const auto& probe : json->at("system_probes")) {
+        outcome.system_probes.push_back(
+            {probe.at(0).get<std::string>(), probe.at(1).get<std::uint64_t>()});
     }
     json->at("faults").get_to(outcome.has_faults);
     json->at("beyond").get_to(outcome.is_beyond_budget);

@@ -18,6 +18,7 @@ reports::SeedResult seed_result_of(const Scenario& scenario, const RunOptions& o
 struct SeedOutcome {
     reports::SeedResult result;
     broker::Probes probes;  // of all brokers together
+    reports::CheckCounts system_probes;
     bool has_faults = false;
     bool is_beyond_budget = false;  // it had more damage than a correct broker survives
     bool is_unavailable = false;    // it ended with a partition that damage had stopped

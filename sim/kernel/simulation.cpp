@@ -102,11 +102,11 @@ void Simulation::announce(std::string_view event, sys::NodeId node, std::optiona
     }
     tell(event, node - 1, {}, log);
     auto last = reached_.find(event);
-    if (last == reached_.end() || run_.now() - last->second >= rare_after) {
+    if (last == reached_.end() || run_.now() - last->second.last >= rare_after) {
         tell(rare_probe_event, node - 1, {}, log);
-        last = reached_.emplace(event, Time{}).first;
+        last = reached_.emplace(event, Reached{}).first;
     }
-    last->second = run_.now();
+    last->second = {last->second.times + 1, run_.now()};
 }
 
 std::optional<Duration> Simulation::advance() {

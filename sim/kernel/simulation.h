@@ -32,8 +32,12 @@ public:
     [[nodiscard]] const Workload& workload() const { return workload_; }
     [[nodiscard]] SystemClients& clients() const { return *clients_; }
     [[nodiscard]] bool is_drained() const { return recovery_.is_drained(); }
-    /// The probes and events that have occurred, with the last time of each.
-    [[nodiscard]] const std::map<std::string, Time, std::less<>>& reached() const {
+    struct Reached {
+        std::uint64_t times = 0;
+        Time last;
+    };
+    /// The probes and events that have occurred.
+    [[nodiscard]] const std::map<std::string, Reached, std::less<>>& reached() const {
         return reached_;
     }
 
@@ -64,7 +68,7 @@ private:
     Workload workload_;
     RecoveryCheck recovery_{run_};
 
-    std::map<std::string, Time, std::less<>> reached_;
+    std::map<std::string, Reached, std::less<>> reached_;
     Time instant_;                     // the virtual time at the last makes_progress()
     std::uint64_t instant_began_ = 0;  // the event at which it first had that value
 };

@@ -2,6 +2,7 @@
 #include "sim/run/play.h"
 
 #include "reports/history/history_json.h"
+#include "scenarios/src/format/systems.h"
 #include "sim/clients/kafka_system.h"
 #include "sim/engine/observer.h"
 #include "sim/kernel/simulation.h"
@@ -14,7 +15,6 @@
 #include <algorithm>
 #include <iterator>
 #include <memory>
-#include <ranges>
 
 namespace brokersim {
 namespace {
@@ -94,7 +94,12 @@ RunResult result_of(const Scenario& scenario, const RunConfig& config, const Run
     result.drawn = config.drawn_values;
     result.checkpoints = trace.checkpoints();
     result.states = trace.states();
-    result.notes_hit = std::move(played.reached);
+    result.system_probes = std::move(played.system_probes);
+    for (const auto& [name, times] : result.system_probes) {
+        if (times > 0) {
+            result.notes_hit.push_back(name);
+        }
+    }
     if (options.checks.invariants) {
         result.violations = played.violations.list();
         result.checks = played.violations.checks();
@@ -193,7 +198,12 @@ RunResult play_system(const Scenario& scenario, const RunConfig& config, const R
         played.outcome.stuck = Stuck{standstill->rule, standstill->text, standstill->event,
                                      standstill->at, broker::PartitionId{standstill->log}};
     }
-    played.reached.assign_range(std::views::keys(simulation.reached()));
+    for (const std::string& probe : config.system->probes) {
+        played.system_probes.push_back({qualified(*config.system, probe)});
+    }
+    for (const auto& [name, reached] : simulation.reached()) {
+        reports::add_checks(played.system_probes, {{name, reached.times}});
+    }
     return result_of(scenario, config, options, trace, std::move(played));
 }
 

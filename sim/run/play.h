@@ -23,7 +23,7 @@ struct Played {
     bool is_spilled = false;
     /// Describes how the clients' own counts differ from the history; empty if they do not.
     std::function<std::string()> imbalance = [] { return std::string{}; };
-    std::vector<std::string> reached = {};  // the probes and events of a system
+    reports::CheckCounts system_probes = {};
 };
 
 /// Judges the history, and decides the verdict.

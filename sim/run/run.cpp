@@ -105,6 +105,10 @@ reports::CheckCounts RunResult::check_counts() const {
         counts.push_back({std::string{reports::code_name(code)},
                           judgement.looked_at[static_cast<std::size_t>(code)]});
     }
+    if (!system.empty()) {  // most rules, and all stages, are of the broker alone
+        std::erase_if(counts, [](const reports::CheckCount& one) { return one.times == 0; });
+        return counts;
+    }
     for (const Stage& stage : stages) {
         counts.push_back({std::string{stage.id}, probe(stage.probe)});
     }

@@ -107,7 +107,8 @@ struct RunResult {
     std::int64_t cpu_ns = 0;                        // measured by the caller, like wall_ns
     /// The run broke a property that `holds` names, and its settings excuse that. It cannot pass.
     bool is_excused = false;
-    std::string system = {};  // empty: the broker
+    std::string system = {};                  // empty: the broker
+    reports::CheckCounts system_probes = {};  // its own, and the events that its facts gave
 
     [[nodiscard]] bool violates(std::string_view property) const;
     /// The names of the symptoms: "short_write_ignored", "R9.vote", "stuck", "LOST_ACKED".

@@ -1,6 +1,7 @@
-"""libraft and SQLite under the simulator."""
+"""libraft, SQLite and plain-broker under the simulator."""
 
 import json
+import re
 
 import pytest
 
@@ -47,6 +48,24 @@ def test_a_night_of_libraft_is_green_only_with_its_known_findings(tmp_path):
     assert {"R1", "R3", "R7.quorum"} <= {bug["bug"] for bug in summary(night)["bugs"]}
     assert "of the broker reached" not in (night / "summary.md").read_text()
     assert run("merge", night, "--known", KNOWN).returncode == 0
+
+
+def test_the_broker_passes_on_the_public_interface(tmp_path):
+    done = run("run", "plain-broker-swarm", "--seeds", 100, "-j", 2, "--counters", "--out", tmp_path)
+    assert done.returncode == 0
+    for counted in ("R4", "R7", "B13", "LOST_ACKED", "leader_elected", "ack_sent"):
+        assert re.search(rf"\b{counted} +[1-9]", done.stderr), counted
+    assert "elections" not in run("run", "plain-broker-swarm", "--seed", 1, "-v").stderr
+
+
+@pytest.mark.targets("mutants")
+@pytest.mark.parametrize("bug, rule, cause", [
+    ("vote-ignores-the-log", "R4", ""), ("new-leader-forgets-producers", "DUPLICATE", "dedup_lost")])
+def test_the_judge_and_the_general_rules_find_a_planted_bug(tmp_path, bug, rule, cause):
+    done = run("run", "plain-broker-swarm", "--plant", bug, "--seeds", 200, "--json",
+               "--out", tmp_path)
+    assert done.returncode == 0
+    assert f"{rule}/{cause}" in done.stdout
 
 
 def test_commands_of_the_broker_refuse_a_system():
