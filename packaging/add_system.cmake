@@ -6,5 +6,6 @@ function(brokersim_add_system name)
     configure_file(${CMAKE_CURRENT_FUNCTION_LIST_DIR}/own_program.cpp.in ${glue} @ONLY)
     add_executable(${name} ${ARGN} ${glue})
     target_link_libraries(${name} PRIVATE brokersim::own_main)
-    target_compile_options(${name} PRIVATE -g)  # for backtraces
+    # For backtraces, and so that an error that AddressSanitizer finds ends only one node.
+    target_compile_options(${name} PRIVATE -g -fsanitize-recover=address)
 endfunction()

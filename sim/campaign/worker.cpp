@@ -20,6 +20,7 @@
 
 #include <csignal>
 #include <cstdio>
+#include <dlfcn.h>
 #include <iostream>
 #include <sstream>
 #include <sys/resource.h>
@@ -61,7 +62,8 @@ ExitCode run_bundle(const std::string& path, const RunLimit& limit) {
 }
 
 void limit_memory(std::uint64_t mib) {
-    if (mib > 0) {
+    // A sanitizer has reserved terabytes of addresses already.
+    if (mib > 0 && dlsym(RTLD_DEFAULT, "__sanitizer_print_stack_trace") == nullptr) {
         rlimit const limit{mib << 20U, mib << 20U};
         setrlimit(RLIMIT_AS, &limit);
     }

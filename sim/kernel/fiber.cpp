@@ -12,6 +12,7 @@
 #include <cxxabi.h>
 #include <dlfcn.h>
 #include <exception>
+#include <fcntl.h>
 #include <memory_resource>
 #include <mutex>
 #include <new>
@@ -41,6 +42,10 @@ int visit_places(void* symbols, std::uintptr_t address, OnPlace on_place, OnErro
                               std::size_t* former_bytes) asm("__sanitizer_finish_switch_fiber");
 [[gnu::weak]] void unpoison(const void* memory,
                             std::size_t bytes) asm("__asan_unpoison_memory_region");
+[[gnu::weak]] void watch_reports(void (*on_report)(const char*)) asm(
+    "__asan_set_error_report_callback");
+[[gnu::weak]] const char* reported_error() asm("__asan_get_report_description");
+[[gnu::weak]] void write_reports_to(void* descriptor) asm("__sanitizer_set_report_fd");
 
 namespace context = boost::context::detail;
 
@@ -172,9 +177,11 @@ Frame frame_of(std::uintptr_t address, const Place& place) {
     library.remove_prefix(library.rfind('/') + 1);
     const auto& [function, file, line] = place;
     bool const is_runtime = library.starts_with("libc.so") || library.starts_with("libstdc++") ||
-                            library.starts_with("libgcc") || file.contains("/include/c++/") ||
-                            file.contains("sim/kernel/") || function.starts_with("brokersim::") ||
-                            function.starts_with("std::") || function.starts_with("__");
+                            library.starts_with("libgcc") || library.starts_with("libasan") ||
+                            function.starts_with("broker::check_failed") ||
+                            file.contains("/include/c++/") || file.contains("sim/kernel/") ||
+                            function.starts_with("brokersim::") || function.starts_with("std::") ||
+                            function.starts_with("__");
     if (function.empty()) {
         std::uintptr_t const offset = address - std::bit_cast<std::uintptr_t>(object.dli_fbase);
         return {fmt::format("{}+{:#x}", library, offset),
@@ -263,9 +270,25 @@ std::string exception_text() {
     std::abort();
 }
 
+/// AddressSanitizer holds a lock here, so the task must go on: brokersim_add_system() lets it.
+void on_memory_error(const char* /*report*/) {
+    if (state.running == nullptr) {
+        std::_Exit(EXIT_FAILURE);
+    }
+    std::array<char, 128> text{};
+    std::snprintf(text.data(), text.size(), "has a memory error: %s", reported_error());
+    state.running->note_failure("memory_error", text.data());
+    // Each failure is played several times, and one full report is enough.
+    static std::intptr_t const nowhere = open("/dev/null", O_WRONLY | O_CLOEXEC);
+    write_reports_to(std::bit_cast<void*>(nowhere));
+}
+
 }  // namespace
 
 MishapGuard::MishapGuard() {
+    if (&watch_reports != nullptr) {
+        watch_reports(&on_memory_error);
+    }
     if (state.signal_stack.empty()) {  // a task may have used up its own stack
         state.signal_stack.resize(256U << 10U);
         stack_t const stack{.ss_sp = state.signal_stack.data(),
@@ -338,6 +361,7 @@ void Fiber::resume() {
     void* const left = jump(own_, stack_, stack_bytes, nullptr, nullptr);
     state.running = nullptr;
     own_ = failed_as_ == nullptr ? left : nullptr;
+    waits_ = waits_ && own_ != nullptr;
     swap_exceptions();
 }
 
@@ -362,11 +386,17 @@ void Fiber::wait() {
     leave();
 }
 
+void Fiber::note_failure(const char* kind, std::string_view text) {
+    if (failed_as_ == nullptr) {
+        state.keep_backtrace();
+        failed_as_ = kind;
+        failure_[text.copy(failure_.data(), failure_.size() - 1)] = '\0';
+    }
+}
+
 void Fiber::fail(const char* kind, std::string_view text) {
     state.running = nullptr;
-    state.keep_backtrace();
-    failed_as_ = kind;
-    failure_[text.copy(failure_.data(), failure_.size() - 1)] = '\0';
+    note_failure(kind, text);
     // The handler of a signal never returns, which would unblock it.
     sigset_t handled;
     sigemptyset(&handled);

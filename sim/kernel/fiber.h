@@ -16,7 +16,7 @@ namespace brokersim {
 
 /// How a task has failed.
 struct Mishap {
-    std::string kind;       // "abort", "segfault", "exception", "endless_loop"
+    std::string kind;       // "abort", "segfault", "exception", "endless_loop", "memory_error"
     std::string function;   // the innermost one of the task that has a name; may be empty
     std::string text;       // follows the name of the node: "throws std::out_of_range: .."
     std::string backtrace;  // one line for each frame
@@ -52,6 +52,8 @@ public:
 
     // For the task.
     void wait();
+    /// The task goes on until it ends or waits, and has then failed. The first failure counts.
+    void note_failure(const char* kind, std::string_view text);
     /// Ends the task without unwinding its stack. Allocates nothing.
     [[noreturn]] void fail(const char* kind, std::string_view text);
 

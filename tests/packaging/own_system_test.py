@@ -89,7 +89,12 @@ def test_tutorial(tmp_path):
         if (machine_.setting("throws") != 0) {
             log_.at(1000000).clear();
         }
-""").replace(".describe =", '.settings = {{"has_global"}, {"throws"}}, .describe ='))
+        if (machine_.setting("dangles") != 0) {
+            const volatile char* const first = std::string(100, 'x').data();
+            machine_.log(*first == 'x' ? "kept" : "gone");
+        }
+""").replace(".describe =",
+             '.settings = {{"has_global"}, {"throws"}, {"dangles"}}, .describe ='))
 
     def scenario(setting):
         path = project / f"with-{setting.replace('_', '-')}.json"
@@ -111,3 +116,11 @@ def test_tutorial(tmp_path):
         assert call(PROGRAM, command, bundle, cwd=project).returncode in (0, 1)
     must(PROGRAM, "regress", "--pin", bundle, cwd=project)
     must(PROGRAM, "regress", cwd=project, code=1)
+    shutil.rmtree(project / "scenarios/regressions")
+
+    cmake("-B", "build", "-DCMAKE_CXX_FLAGS=-fsanitize=address", "-DCMAKE_BUILD_TYPE=", cwd=project)
+    cmake("--build", "build", cwd=project)
+    must(PROGRAM, "campaign", "tinylog-swarm", "--seeds", 20, cwd=project)
+    said = must(PROGRAM, "run", scenario("dangles"), "--seeds", 3, cwd=project, code=1).stderr
+    assert re.search(r"memory error: heap-use-after-free\n +in .*heartbeat", said)
+    assert said.count("ERROR: AddressSanitizer") == 1 and "to shrink it" in said
