@@ -51,7 +51,8 @@ def test_a_night_of_libraft_is_green_only_with_its_known_findings(tmp_path):
 
 
 def test_the_broker_passes_on_the_public_interface(tmp_path):
-    done = run("run", "plain-broker-swarm", "--seeds", 100, "-j", 2, "--counters", "--out", tmp_path)
+    done = run("run", "plain-broker-swarm", "--seeds", 100, "-j", 2, "--counters",
+               "--out", tmp_path)
     assert done.returncode == 0
     for counted in ("R4", "R7", "B13", "LOST_ACKED", "leader_elected", "ack_sent"):
         assert re.search(rf"\b{counted} +[1-9]", done.stderr), counted
@@ -60,7 +61,8 @@ def test_the_broker_passes_on_the_public_interface(tmp_path):
 
 @pytest.mark.targets("mutants")
 @pytest.mark.parametrize("bug, rule, cause", [
-    ("vote-ignores-the-log", "R4", ""), ("new-leader-forgets-producers", "DUPLICATE", "dedup_lost")])
+    ("vote-ignores-the-log", "R4", ""),
+    ("new-leader-forgets-producers", "DUPLICATE", "dedup_lost")])
 def test_the_judge_and_the_general_rules_find_a_planted_bug(tmp_path, bug, rule, cause):
     done = run("run", "plain-broker-swarm", "--plant", bug, "--seeds", 200, "--json",
                "--out", tmp_path)

@@ -24,7 +24,7 @@ function(brokersim_with_switches name)
                 ${BROKERSIM_GCC_FOLDER} ${CMAKE_CURRENT_BINARY_DIR} ${ARGN}
         DEPENDS ${script} ${ARGN} VERBATIM)
     add_library(${name} OBJECT EXCLUDE_FROM_ALL ${copies})
-    target_link_libraries(${name} PRIVATE brokersim::run)
+    target_link_libraries(${name} PRIVATE broker::server)
     target_compile_options(${name} PRIVATE -w)
     set_target_properties(${name} PROPERTIES UNITY_BUILD OFF EXPORT_COMPILE_COMMANDS OFF)
 endfunction()

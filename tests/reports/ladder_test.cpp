@@ -109,9 +109,28 @@ TEST_CASE("ladder: one admission means written twice, two mean an unrecognised r
     rungs.insert(rungs.begin() + 3, at(7, Step::admitted, 1));
     Timeline const twice = timeline_with(rungs);
 
-    CHECK(cause_of_copies(build_ladder(once, 0)) == Cause::written_twice);
-    CHECK(cause_of_copies(build_ladder(twice, 0)) == Cause::dedup_lost);
+    CHECK(cause_of_copies(once, build_ladder(once, 0)) == Cause::written_twice);
+    CHECK(cause_of_copies(twice, build_ladder(twice, 0)) == Cause::dedup_lost);
     CHECK(ladder_text(once, 0).find("the copies diverge at the append") != std::string::npos);
+}
+
+TEST_CASE("ladder: a station that a system does not report proves nothing", "[ladder]") {
+    auto const of_system = [](std::vector<Rung> rungs) {
+        Timeline timeline = timeline_with(std::move(rungs));
+        for (Step const step : {Step::admitted, Step::written}) {
+            timeline.hidden_steps[static_cast<std::size_t>(step)] = true;
+        }
+        return timeline;
+    };
+    Timeline const lost = of_system({at(1, Step::sent, 0), at(3, Step::appended, 1),
+                                     at(4, Step::ack_sent, 1), at(9, Step::lost, 1)});
+    CHECK(cause_of_loss(lost, build_ladder(lost, 0), UINT64_MAX) == Cause::acked_unsynced);
+    CHECK_THAT(ladder_text(lost, 0), Catch::Contains("synced") && !Catch::Contains("written"));
+
+    Timeline const twice = of_system({at(2, Step::received, 1), at(3, Step::appended, 1, 5),
+                                      at(7, Step::received, 1), at(8, Step::appended, 1, 6)});
+    CHECK(cause_of_copies(twice, build_ladder(twice, 0)) == Cause::dedup_lost);
+    CHECK_THAT(ladder_text(twice, 0), Catch::Contains("the message was received 2 times"));
 }
 
 TEST_CASE("ladder: a retry is a duplicate only in a log that has the first copy", "[ladder]") {

@@ -1,12 +1,14 @@
 // A system that answers Kafka clients wrongly learns which answer it was.
-#include "sim/clients/kafka_system.h"
-
 #include "broker_core/protocol/api_versions.h"
+#include "broker_core/protocol/fetch.h"
 #include "broker_core/protocol/frame.h"
+#include "broker_core/protocol/init_producer_id.h"
+#include "broker_core/protocol/list_offsets.h"
 #include "broker_core/protocol/metadata.h"
+#include "broker_core/protocol/produce.h"
 #include "scenarios/src/format/systems.h"
 #include "scenarios/src/load/parser.h"
-#include "sim/kernel/simulation.h"
+#include "sim/run/run.h"
 
 #include <catch2/catch.hpp>
 
@@ -23,10 +25,11 @@ using Answer = std::function<void(sys::Machine&, sys::ConnectionId, std::string 
 struct Behaviour {
     Answer answer = &sys::Machine::respond;
     std::optional<protocol::ApiKey> lacks = {};
+    std::int32_t leader = 1000;  // no such node
 };
 Behaviour behaviour;
 
-/// Knows only ApiVersions and Metadata, and names a leader that does not exist.
+/// Deletes each record at once, by moving its log start. Requires batches of one record.
 class Node final : public sys::Process {
 public:
     explicit Node(sys::Machine& machine) : machine_{machine} {}
@@ -34,33 +37,50 @@ public:
     void request(sys::ConnectionId connection, std::string_view frame) override {
         protocol::RequestHeader const header =
             protocol::decode_request_frame(broker::as_bytes(frame))->header;
-        Bytes bytes;
-        if (header.api_key == static_cast<std::int16_t>(protocol::ApiKey::api_versions)) {
+        auto const answer = [&](const auto& response) {
+            Bytes bytes;
+            protocol::append_response(bytes, header.correlation_id, response, header.api_version);
+            std::string const text{reinterpret_cast<const char*>(bytes.data()), bytes.size()};
+            behaviour.answer(machine_, connection, text.substr(protocol::frame_length_size_bytes));
+        };
+        auto const answer_part = [&](auto response, auto fill) {
+            auto& topic = response.topics.add();
+            topic.name = "orders";
+            fill(topic.partitions.add());
+            answer(response);
+        };
+        protocol::ApiKey const key{header.api_key};
+        if (key == protocol::ApiKey::api_versions) {
             protocol::ApiVersionsResponse offered = protocol::offered_api_versions();
             for (protocol::ApiVersionRange& range : offered.api_keys) {
-                range.version_max = protocol::ApiKey{range.api_key} == behaviour.lacks
-                                        ? std::int16_t{0}
-                                        : range.version_max;
+                if (protocol::ApiKey{range.api_key} == behaviour.lacks) {
+                    range.version_max = 0;
+                }
             }
-            protocol::append_response(bytes, header.correlation_id, offered, header.api_version);
-        } else if (header.api_key == static_cast<std::int16_t>(protocol::ApiKey::metadata)) {
-            protocol::MetadataResponse metadata;
-            protocol::MetadataTopic& topic = metadata.topics.add();
-            topic.name = "orders";
-            topic.partitions.add().leader_id = 1000;
-            protocol::append_response(bytes, header.correlation_id, metadata, header.api_version);
-        } else {
-            return;
+            answer(offered);
+        } else if (key == protocol::ApiKey::metadata) {
+            answer_part(protocol::MetadataResponse{},
+                        [](auto& part) { part.leader_id = behaviour.leader; });
+        } else if (key == protocol::ApiKey::init_producer_id) {
+            answer(protocol::InitProducerIdResponse{});
+        } else if (key == protocol::ApiKey::produce) {
+            answer_part(protocol::ProduceResponse{},
+                        [&](auto& part) { part.base_offset = broker::Offset{end_++}; });
+        } else if (key == protocol::ApiKey::list_offsets) {
+            answer_part(protocol::ListOffsetsResponse{},
+                        [&](auto& part) { part.offset = broker::Offset{end_}; });
+        } else if (key == protocol::ApiKey::fetch) {
+            answer_part(protocol::FetchResponse{},
+                        [](auto& part) { part.error = protocol::KafkaError::offset_out_of_range; });
         }
-        std::string const text{reinterpret_cast<const char*>(bytes.data()), bytes.size()};
-        behaviour.answer(machine_, connection, text.substr(protocol::frame_length_size_bytes));
     }
 
 private:
     sys::Machine& machine_;
+    std::int64_t end_ = 0;
 };
 
-/// The first violation, or else the rule of the standstill.
+/// The first rule that is broken, and its text if it is an invariant.
 std::string finding_of(Behaviour of_system, std::string_view workload = "") {
     static std::once_flag added;
     std::call_once(added, [] {
@@ -75,16 +95,16 @@ std::string finding_of(Behaviour of_system, std::string_view workload = "") {
             "workload": {{{} "messages": 5, "rate": "10/s"}}, "expect": {{"holds": ["safety"]}}}})",
                                   workload));
     REQUIRE(parsed.scenario);
-    RunConfig const config = draw_run(*parsed.scenario, 1);
-    Trace trace;
-    Simulation simulation{config, trace, kafka_system_clients};
-    simulation.run();
-    const std::vector<Violation>& all = simulation.violations().list();
-    return all.empty() ? simulation.standstill().value().rule : all[0].id + " " + all[0].text;
+    RunResult const run = run_once(*parsed.scenario, 1);
+    return run.violated.at(0) + (run.violations.empty() ? "" : " " + run.violations[0].text);
 }
 
 TEST_CASE("Kafka clients ignore a leader that is no node of the system", "[kafka]") {
     CHECK(finding_of({}) == "L2");
+}
+
+TEST_CASE("a system that moves its log start has lost the records before it", "[kafka]") {
+    CHECK(finding_of({.leader = 1}, R"("idempotent": false, "batch_records": 1,)") == "LOST_ACKED");
 }
 
 TEST_CASE("a system must offer the requests that its Kafka clients send", "[kafka]") {
