@@ -12,7 +12,5 @@ endfunction()
 
 brokersim_module(sqlite SQLite3::SQLite3 sqlite/sqlite_log.cpp sqlite/vfs.cpp)
 if(RAFT_LIBRARY)
-    brokersim_module(libraft ${RAFT_LIBRARY}
-        libraft/heap.cpp libraft/io.cpp libraft/journal.cpp libraft/node.cpp libraft/reporter.cpp
-        libraft/store.cpp libraft/wire.cpp)
+    brokersim_module(libraft ${RAFT_LIBRARY} libraft/node.cpp)
 endif()

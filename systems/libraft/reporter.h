@@ -3,28 +3,101 @@
 
 #include "systems/libraft/store.h"
 
-#include <vector>
-
 namespace libraft {
 
 class Reporter {
 public:
-    Reporter(sys::Facts& facts, const raft& state, const Store& store)
+    Reporter(sys::Facts& facts, raft& state, const Store& store)
         : facts_{facts}, raft_{state}, store_{store} {}
 
     /// Reports what has changed. Call it whenever libraft returns.
-    void report();
+    void report() {
+        if (raft_.state != RAFT_LEADER) {
+            facts_.follows(raft_.current_term);
+        }
+        report_log();
+        report_members();
+        if (raft_.state == RAFT_LEADER) {
+            facts_.leads(raft_.current_term);
+        }
+        if (std::exchange(committed_, raft_.commit_index) != raft_.commit_index) {
+            facts_.committed(committed_);
+        }
+        if (std::exchange(applied_, raft_.last_applied) != raft_.last_applied) {
+            facts_.applied(applied_);
+        }
+    }
 
 private:
-    [[nodiscard]] raft_index last_index() const;
     /// Requires that the log in memory has the entry.
-    [[nodiscard]] const raft_entry& entry(raft_index index) const;
-    [[nodiscard]] bool is_stored(raft_index index) const;
-    void report_log();
-    void report_members();
+    [[nodiscard]] const raft_entry& entry(raft_index index) const {
+        const raft_log& log = raft_.log;
+        return log.entries[(log.front + index - log.offset - 1) % log.size];
+    }
+
+    /// Asks the store, because libraft's own last_stored is among the things to be checked.
+    [[nodiscard]] bool is_stored(raft_index index) const {
+        if (index <= snapshot_) {
+            return index <= store_.snapshot_index;
+        }
+        std::span const stored = store_.entries;
+        return index >= store_.first_index && index < stored.size() &&
+               stored[index].term == entry(index).term &&
+               bytes_of(stored[index].buf) == bytes_of(entry(index).buf);
+    }
+
+    void report_log() {
+        if (auto const [index, term] = raft_.log.snapshot; index > snapshot_) {
+            facts_.snapshot(snapshot_ = index, term);
+            if (index >= terms_.size() || terms_[index] != term) {
+                terms_.resize(index + 1);
+                stored_ = 0;
+            }
+        }
+        raft_index const last = std::max(raft_last_index(&raft_), snapshot_);
+        raft_index kept = std::min<raft_index>(terms_.size() - 1, last);
+        while (kept > snapshot_ && terms_[kept] != entry(kept).term) {
+            --kept;
+        }
+        if (kept + 1 < terms_.size()) {
+            facts_.truncated(kept + 1);
+            terms_.resize(kept + 1);
+            stored_ = std::min(stored_, kept);
+        }
+        while (terms_.size() <= last) {
+            const raft_entry& added = entry(terms_.size());
+            facts_.appended(terms_.size(), added.term,
+                            added.type == RAFT_BARRIER ? "" : bytes_of(added.buf));
+            terms_.push_back(added.term);
+        }
+        raft_index stored = stored_;
+        while (stored < last && is_stored(stored + 1) && !store_.is_removing()) {
+            ++stored;
+        }
+        if (stored > stored_ && stored >= snapshot_) {
+            facts_.stored(stored_ = stored);
+        }
+    }
+
+    void report_members() {
+        // libraft changes its servers in place only for a new entry, and the heap reuses no block.
+        std::span const servers{raft_.configuration.servers, raft_.configuration.n};
+        std::pair const version{servers.data(), raft_.configuration_uncommitted_index};
+        if (std::exchange(members_, version) == version) {
+            return;
+        }
+        sys::Members members;
+        for (const raft_server& server : servers) {
+            if (server.role != RAFT_SPARE) {  // a spare gets no entries
+                (server.role == RAFT_VOTER ? members.voters : members.learners)
+                    .push_back(static_cast<sys::NodeId>(server.id));
+            }
+        }
+        facts_.members(members);
+    }
 
     sys::Facts& facts_;
-    const raft& raft_;
+    raft& raft_;
     const Store& store_;
     // What was reported.
     raft_index snapshot_ = 0;
@@ -32,7 +105,7 @@ private:
     raft_index stored_ = 0;
     raft_index committed_ = 0;
     raft_index applied_ = 0;
-    std::uint64_t roles_ = 0;  // two bits for each node
+    std::pair<raft_server*, raft_index> members_;
 };
 
 }  // namespace libraft
