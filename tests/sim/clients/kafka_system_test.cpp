@@ -11,6 +11,7 @@
 #include "sim/run/run.h"
 
 #include <catch2/catch.hpp>
+#include <fmt/core.h>
 
 #include <mutex>
 
