@@ -91,7 +91,7 @@ install(TARGETS ${libraries} broker_env brokersim_flags brokersim_reports broker
     brokersim_command
     EXPORT brokersim DESTINATION lib ${development})
 install(EXPORT brokersim DESTINATION ${config} FILE brokersimTargets.cmake ${development})
-foreach(folder broker_core faults files reports scenarios sim systems)
+foreach(folder broker_core faults files reports scenarios sim)
     install(DIRECTORY ${PROJECT_SOURCE_DIR}/${folder} DESTINATION include/brokersim ${development}
         FILES_MATCHING PATTERN "*.h")
 endforeach()

@@ -6,7 +6,7 @@
 #include "sim/command/live_cli.h"
 #include "sim/command/mutants_cli.h"
 #include "sim/command/system_module.h"
-#include "systems/broker/plain_broker.h"
+#include "sim/systems/broker/plain_broker.h"
 
 #include <CLI/CLI.hpp>
 

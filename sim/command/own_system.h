@@ -1,7 +1,7 @@
 // The program that brokersim_add_system() builds around the adapter of a user.
 #pragma once
 
-#include "systems/system.h"
+#include "sim/systems/system.h"
 
 #include <string>
 

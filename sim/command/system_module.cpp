@@ -34,7 +34,8 @@ std::expected<sys::Description, std::string> load_system_module(const std::strin
     std::string const target = "brokersim-" + name;
     fs::path module = shared / "../../lib/brokersim" / (target + ".so");
     std::error_code ignored;
-    if (fs::path const sources = shared / "systems" / name; fs::is_directory(sources, ignored)) {
+    if (fs::path const sources = shared / "sim/systems" / name;
+        fs::is_directory(sources, ignored)) {
         module = fs::path{own_executable()}.replace_filename(target + ".so");
         if (std::string const cause = is_current(module, sources) ? "" : build_target(target);
             !cause.empty()) {

@@ -2,7 +2,7 @@
 // libraries only when a scenario names them.
 #pragma once
 
-#include "systems/system.h"
+#include "sim/systems/system.h"
 
 #include <expected>
 #include <string>

@@ -32,7 +32,7 @@ public:
     /// Asks for the memory of a response with records. false: a RoomFreed event follows, unless the
     /// connection ends. The claim lasts while hold() or the unsent response account for it.
     virtual bool claim(ConnectionId /*connection*/, std::size_t /*bytes*/) { return true; }
-    /// What the node keeps in memory for a connection.
+    /// The memory that the node holds for a connection.
     struct Held {
         std::size_t working_bytes = 0;    // wait for the node itself: for admission, or its disk
         std::size_t responses_bytes = 0;  // wait behind an unanswered request

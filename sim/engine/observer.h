@@ -89,7 +89,7 @@ public:
     /// The clients will record into this history, which stays valid to the end of the run.
     virtual void on_history(const reports::History& /*history*/) {}
 
-    // A system of systems/system.h calls these, in place of those that name a broker::Node.
+    // A system of sim/systems/system.h calls these, in place of those that name a broker::Node.
     virtual void begin_logs(std::uint32_t /*nodes*/, std::span<const std::string> /*labels*/,
                             std::string_view /*run*/) {}
     /// Its Kafka clients know these topics, which stay valid to the end of the run.

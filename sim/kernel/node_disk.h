@@ -3,7 +3,7 @@
 
 #include "sim/devices/virtual_disk.h"
 #include "sim/engine/trace.h"
-#include "systems/system.h"
+#include "sim/systems/system.h"
 
 namespace brokersim {
 

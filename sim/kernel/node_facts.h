@@ -2,7 +2,7 @@
 #pragma once
 
 #include "sim/kernel/reported_logs.h"
-#include "systems/system.h"
+#include "sim/systems/system.h"
 
 namespace brokersim {
 

@@ -8,7 +8,7 @@
 #include "reports/diagnosis/timeline.h"
 #include "sim/engine/trace.h"
 #include "sim/rules/report.h"
-#include "systems/system.h"
+#include "sim/systems/system.h"
 
 #include <cstdint>
 #include <deque>

@@ -1,4 +1,4 @@
-// Simulation: one run of a system (systems/system.h), from empty disks to a complete history.
+// Simulation: one run of a system (sim/systems/system.h), from empty disks to a complete history.
 #pragma once
 
 #include "sim/faults/fault_engine.h"

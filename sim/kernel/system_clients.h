@@ -9,7 +9,7 @@
 #include "sim/faults/client_control.h"
 #include "sim/kernel/run_context.h"
 #include "sim/kernel/senders.h"
-#include "systems/system.h"
+#include "sim/systems/system.h"
 
 #include <memory>
 #include <optional>
@@ -65,7 +65,7 @@ public:
     /// Gives each open request an unknown outcome.
     virtual void finish() = 0;
 
-    /// Of the workload's messages.
+    /// The outcomes of the workload's messages that the history lacks.
     struct Counts {
         std::uint64_t never_sent = 0;
         std::uint64_t failed = 0;     // sent, and certainly not stored

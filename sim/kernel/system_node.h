@@ -11,7 +11,7 @@
 #include "sim/kernel/reported_logs.h"
 #include "sim/kernel/run_context.h"
 #include "sim/kernel/system_clients.h"
-#include "systems/system.h"
+#include "sim/systems/system.h"
 
 #include <any>
 #include <deque>

@@ -7,8 +7,7 @@ file(GLOB_RECURSE sources RELATIVE ${SOURCE_DIR}
     ${SOURCE_DIR}/reports/*.h ${SOURCE_DIR}/reports/*.cpp
     ${SOURCE_DIR}/reports/*.js ${SOURCE_DIR}/reports/*.css
     ${SOURCE_DIR}/scenarios/*.h ${SOURCE_DIR}/scenarios/*.cpp
-    ${SOURCE_DIR}/sim/*.h ${SOURCE_DIR}/sim/*.cpp
-    ${SOURCE_DIR}/systems/*.h ${SOURCE_DIR}/systems/*.cpp)
+    ${SOURCE_DIR}/sim/*.h ${SOURCE_DIR}/sim/*.cpp)
 list(SORT sources)
 set(all "")
 foreach(source IN LISTS sources)
@@ -23,7 +22,7 @@ find_program(GIT git)
 if(GIT)
     execute_process(COMMAND ${GIT} rev-parse --short=12 HEAD WORKING_DIRECTORY ${SOURCE_DIR}
         OUTPUT_VARIABLE commit OUTPUT_STRIP_TRAILING_WHITESPACE ERROR_QUIET)
-    set(folders broker_core faults files scenarios sim reports systems)
+    set(folders broker_core faults files scenarios sim reports)
     execute_process(COMMAND ${GIT} diff HEAD -- ${folders}
         WORKING_DIRECTORY ${SOURCE_DIR} OUTPUT_VARIABLE diff ERROR_QUIET)
     # Untracked files are compiled too.

@@ -14,7 +14,7 @@ class FaultEngine;
 /// neither.
 std::shared_ptr<SpillFile> spill_file_for(const RunOptions& options);
 
-/// What a run leaves for its verdict, whichever system it has played.
+/// The inputs of the verdict, from the broker or from another system.
 struct Played {
     RunOutcome outcome;
     const Violations& violations;

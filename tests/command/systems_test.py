@@ -9,7 +9,7 @@ from environment import ROOT
 from support import campaign, run, summary
 
 SYSTEMS = ROOT / "scenarios/systems"
-KNOWN = ROOT / "systems/libraft/known-findings.json"
+KNOWN = ROOT / "sim/systems/libraft/known-findings.json"
 
 
 def sqlite_with(folder, **settings):

@@ -8,7 +8,7 @@
 #include "sim/enumerate/enumeration.h"
 #include "sim/harness/seed_plan.h"
 #include "sim/run/run.h"
-#include "systems/broker/plain_broker.h"
+#include "sim/systems/broker/plain_broker.h"
 
 #include <fmt/core.h>
 

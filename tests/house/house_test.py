@@ -100,7 +100,7 @@ class TestIncludeRules:
 
     def test_every_room_of_the_simulator_stands_in_the_table(self):
         rooms = {path.name for path in (sources.ROOT / "sim").iterdir() if path.is_dir()}
-        assert rooms == set(includes.ROOMS) | {"contract"}
+        assert rooms == set(includes.ROOMS) | {"contract", "systems"}
 
 
 class TestLibraryRules:

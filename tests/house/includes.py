@@ -79,18 +79,18 @@ def allow(parent, table, outside):
         ALLOWED[parent + folder] = outside | {parent + name for name in beside}
 
 
-ALLOWED["systems"] = set()  # adapters use only the public interface
-ALLOWED["systems/broker"] = {"systems", CONTRACT} | {CORE + name for name in LOGIC}
+ALLOWED["sim/systems"] = set()  # adapters use only the public interface
+ALLOWED["sim/systems/broker"] = {"sim/systems", CONTRACT} | {CORE + name for name in LOGIC}
 allow("reports/", REPORTS, {"files", "broker_core/base"})
-allow("scenarios/src/", SCENARIOS, {"faults", "files", "systems", "broker_core/base"})
+allow("scenarios/src/", SCENARIOS, {"faults", "files", "sim/systems", "broker_core/base"})
 ALLOWED["scenarios/src/doc"].add("reports/terms")
 ALLOWED["scenarios/src/format"].add("reports/terms")
-allow("sim/", ROOMS, set(ALLOWED) - {"broker_core/posix", "systems/broker"})
+allow("sim/", ROOMS, set(ALLOWED) - {"broker_core/posix", "sim/systems/broker"})
 # The kernel must serve any system, so it knows nothing of Raft, the WAL or Kafka.
 allow("sim/", {room: ROOMS[room] for room in KERNEL},
-      {"broker_core/base", CONTRACT, "faults", "systems", "scenarios/src/format",
+      {"broker_core/base", CONTRACT, "faults", "sim/systems", "scenarios/src/format",
        "reports/terms", "reports/history", "reports/diagnosis"})
-ALLOWED["sim/command"].add("systems/broker")
+ALLOWED["sim/command"].add("sim/systems/broker")
 ALLOWED["sim/live"].add("broker_core/posix")  # it starts and watches real processes
 
 # The generator of the reference prints the tables of the scenario format and brokerd's settings.
@@ -118,7 +118,7 @@ ALLOWED_FILES = {("scenarios/src/format", "broker_core/broker/topics.h"),
 def folder_of(path):
     parts = path.split("/")
     depth = {"broker_core": 2, "reports": 2, "scenarios": 3, "sim": 2}.get(parts[0], 1)
-    depth = 2 if path.startswith("systems/broker/") else depth
+    depth = 3 if path.startswith("sim/systems/broker/") else depth
     return "/".join(parts[:-1][:depth])
 
 

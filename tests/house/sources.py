@@ -6,7 +6,7 @@ import re
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 FOLDERS = ("broker_core", "docs", "faults", "files", "packaging", "reports", "scenarios", "sim",
-           "systems", "tests")
+           "tests")
 LINE_COLUMNS_MAX = 100
 # What earlier releases wrote: it stays as it is.
 RELEASED = re.compile(r"/tests/released/[0-9a-f]{7}/")
@@ -16,6 +16,7 @@ DETERMINISTIC = ("broker_core/", "sim/", "faults/", "scenarios/")
 AROUND_RUNS = re.compile(
     r"broker_core/posix/|"
     r"sim/(process|planted|harness|coverage|locate|search|campaign|mutants|live|command)/|"
+    r"sim/systems/(?!broker/)|"  # std::chrono is their unit; runs check their determinism
     r"sim/kernel/fiber\.(h|cpp)$|"  # limits the processor time of a step
     r"scenarios/src/\w+/(extends|library|parser|systems)\.(h|cpp)$")  # load and store files
 BANNED_HEADERS = {

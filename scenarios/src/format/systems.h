@@ -3,7 +3,7 @@
 
 #include "faults/fault.h"
 #include "scenarios/src/format/keys.h"
-#include "systems/system.h"
+#include "sim/systems/system.h"
 
 #include <expected>
 #include <string>

@@ -6,7 +6,7 @@
 #pragma once
 
 #include "sim/contract/disk_queue.h"
-#include "systems/system.h"
+#include "sim/systems/system.h"
 
 #include <deque>
 #include <functional>

@@ -1,7 +1,7 @@
 // Store: the durable entries, snapshot, term and vote of one node, in two journals.
 #pragma once
 
-#include "systems/libraft/library.h"
+#include "sim/systems/libraft/library.h"
 
 #include <deque>
 #include <utility>

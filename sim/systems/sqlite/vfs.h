@@ -4,7 +4,7 @@
 // it has a WAL.
 #pragma once
 
-#include "systems/system.h"
+#include "sim/systems/system.h"
 
 #include <sqlite3.h>
 #include <string>

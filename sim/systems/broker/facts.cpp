@@ -1,7 +1,7 @@
 // A fact of the node names entries, which its log still has at the end of the step.
-#include "systems/broker/facts.h"
+#include "sim/systems/broker/facts.h"
 
-#include "systems/broker/disk.h"
+#include "sim/systems/broker/disk.h"
 
 #include <ranges>
 

@@ -1,5 +1,5 @@
 // libraft as a system: its raft_io on a machine, and a raft_fsm that keeps values in a list.
-#include "systems/libraft/reporter.h"
+#include "sim/systems/libraft/reporter.h"
 
 namespace libraft {
 

@@ -1,5 +1,5 @@
 // Each method of a file is one blocking call of the disk.
-#include "systems/sqlite/vfs.h"
+#include "sim/systems/sqlite/vfs.h"
 
 #include <algorithm>
 #include <format>

@@ -1,5 +1,5 @@
 // Translates the broker's disk operations.
-#include "systems/broker/disk.h"
+#include "sim/systems/broker/disk.h"
 
 #include "broker_core/base/check.h"
 

@@ -115,7 +115,7 @@ struct Members {
     std::vector<NodeId> learners = {};
 };
 
-/// What a node believes about one log. All facts are optional: they give the general rules of a
+/// A node's reports about one log. All facts are optional: they give the general rules of a
 /// replicated log, targets such as `leader`, triggers, and the lanes of the picture.
 ///
 /// Entries count from 1. A new process begins with an empty log, so it reports what it has

@@ -4,7 +4,7 @@
 // general rules find without the oracle.
 #pragma once
 
-#include "systems/system.h"
+#include "sim/systems/system.h"
 
 namespace plain_broker {
 

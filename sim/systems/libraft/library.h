@@ -1,7 +1,7 @@
 // The data of libraft: the memory that holds it, and its bytes in messages and on the disk.
 #pragma once
 
-#include "systems/system.h"
+#include "sim/systems/system.h"
 
 extern "C" {
 #include <raft.h>

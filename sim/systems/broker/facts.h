@@ -2,7 +2,7 @@
 #pragma once
 
 #include "broker_core/broker/node.h"
-#include "systems/system.h"
+#include "sim/systems/system.h"
 
 namespace plain_broker {
 

@@ -1,9 +1,9 @@
 // One process: turns the calls of the simulator into events of the server, and its effects back.
-#include "systems/broker/plain_broker.h"
+#include "sim/systems/broker/plain_broker.h"
 
 #include "broker_core/server/server.h"
-#include "systems/broker/disk.h"
-#include "systems/broker/facts.h"
+#include "sim/systems/broker/disk.h"
+#include "sim/systems/broker/facts.h"
 
 #include <set>
 

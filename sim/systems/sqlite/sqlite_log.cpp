@@ -1,5 +1,5 @@
 // SQLite as a system: a log on one node, with one row and one transaction for each value.
-#include "systems/sqlite/vfs.h"
+#include "sim/systems/sqlite/vfs.h"
 
 #include <array>
 #include <format>

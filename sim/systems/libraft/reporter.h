@@ -1,7 +1,7 @@
 // Reporter: derives the facts of a node from the public fields of its `struct raft`.
 #pragma once
 
-#include "systems/libraft/store.h"
+#include "sim/systems/libraft/store.h"
 
 namespace libraft {
 
