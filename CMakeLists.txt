@@ -77,6 +77,13 @@ find_package(nlohmann_json 3.11 REQUIRED)
 find_package(CLI11 2 REQUIRED)
 find_package(SQLite3 3.40 REQUIRED)
 find_path(PCG_INCLUDE_DIR pcg_random.hpp REQUIRED)
+find_package(PkgConfig REQUIRED)
+pkg_check_modules(GLIB REQUIRED glib-2.0>=2.74)
+find_library(GLIB_LIBRARY glib-2.0 REQUIRED)
+find_library(SIMDJSON_LIBRARY simdjson REQUIRED)
+find_library(ISAL_LIBRARY isal REQUIRED)
+find_library(EDLIB_LIBRARY libedlib.a REQUIRED)
+find_library(MIMALLOC_LIBRARY mimalloc REQUIRED)
 find_library(CSV_LIBRARY csv REQUIRED)
 find_library(RE2_LIBRARY re2 REQUIRED)
 # Static, so that machines which only run the programs need no Boost.
@@ -99,6 +106,8 @@ target_compile_features(brokersim_flags INTERFACE cxx_std_23)
 target_include_directories(brokersim_flags INTERFACE
     $<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}> $<INSTALL_INTERFACE:include/brokersim>)
 target_link_libraries(brokersim_flags INTERFACE fmt::fmt)
+target_include_directories(brokersim_flags SYSTEM INTERFACE
+    "$<BUILD_INTERFACE:${GLIB_INCLUDE_DIRS}>")
 if(PROJECT_IS_TOP_LEVEL)  # a program that fetches brokersim chooses its own warnings
     set(warnings
         -Wall -Wextra -Wpedantic -Wconversion -Wsign-conversion -Wold-style-cast
@@ -121,8 +130,9 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND PROJECT_IS_TOP_LEVEL)
     if(CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
         # Vector stores clear and copy a structure sooner than a `rep` instruction starts. The code
         # of a run exceeds the instruction cache, so padding before jump targets does not pay.
+        # A run calls shared libraries several times for each event.
         set(tuning -mmemset-strategy=libcall:-1:noalign -mmemcpy-strategy=libcall:-1:noalign
-            -fno-align-jumps)
+            -fno-align-jumps -fno-plt)
         target_compile_options(brokersim_flags INTERFACE "$<BUILD_INTERFACE:${tuning}>")
     endif()
 elseif(NOT CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
@@ -155,10 +165,6 @@ endif()
 set(BROKERSIM_HEADERS <algorithm> <array> <charconv> <cstdint> <deque> <expected> <filesystem>
     <functional> <map> <memory> <optional> <set> <span> <string> <string_view> <utility> <variant>
     <vector> <fmt/format.h>)
-# The same for the upper layers of the simulator and their tests: each unit would parse these for
-# five seconds.
-set(BROKERSIM_SIM_HEADERS "\"broker_core/broker/node.h\"" "\"reports/results/results.h\""
-    "\"sim/run/run.h\"")
 
 # Optimises little, which takes g++ about half the time. Backtraces name only the functions.
 function(brokersim_compile_fast target)
@@ -196,15 +202,14 @@ function(brokersim_units name size)
     endwhile()
 endfunction()
 
-# brokersim_library(NAME ALIAS [NOT_IN_RUNS] [SIM_HEADERS] [HOT sources...] SOURCES sources...
-#                   LINK libraries...): one static library per folder. Dependencies between folders
-# run one way; tests/house checks every #include against the table.
+# brokersim_library(NAME ALIAS [NOT_IN_RUNS] [HOT sources...] SOURCES sources... LINK libraries...):
+# a static library. A folder has a second one for the sources that `run` does not need.
+# Dependencies between folders run one way; tests/house checks every #include against the table.
 #   NOT_IN_RUNS  runs do not wait for this code, which is compiled in half the time instead
-#   SIM_HEADERS  uses the precompiled BROKERSIM_SIM_HEADERS
 #   HOT          further sources, which most events of a run pass through: they form one unit, so
 #                that the compiler can inline the calls between them
 function(brokersim_library name alias)
-    cmake_parse_arguments(ARG "NOT_IN_RUNS;SIM_HEADERS" "" "HOT;SOURCES;LINK" ${ARGN})
+    cmake_parse_arguments(ARG NOT_IN_RUNS "" "HOT;SOURCES;LINK" ${ARGN})
     add_library(${name} STATIC ${ARG_HOT} ${ARG_SOURCES})
     set_target_properties(${name} PROPERTIES UNITY_BUILD_MODE GROUP)
     set(hot "")
@@ -232,22 +237,18 @@ function(brokersim_library name alias)
     brokersim_units(planted ${BROKERSIM_PLANTED_UNIT_SIZE} ${planted})
     brokersim_units(with_defects ${BROKERSIM_PLANTED_UNIT_SIZE} ${with_defects})
     add_library(${alias} ALIAS ${name})
-    # Programs that use the installed libraries link them by the same names.
-    set_target_properties(${name} PROPERTIES EXPORT_NAME ${alias})
     set_property(GLOBAL APPEND PROPERTY BROKERSIM_LIBRARIES ${name})
     target_link_libraries(${name} PUBLIC brokersim_flags ${ARG_LINK})
     if(CMAKE_CURRENT_SOURCE_DIR MATCHES "/broker_core/")
         target_compile_options(${name} PRIVATE ${brokersim_reports_code})
+    elseif(CMAKE_CXX_FLAGS MATCHES "-O2 -g1$")  # line tables would take a fifth of the time
+        target_compile_options(${name} PRIVATE -g0)
     endif()
     if(ARG_NOT_IN_RUNS)
         brokersim_compile_fast(${name})
     endif()
     if(name STREQUAL broker_base)
         target_precompile_headers(${name} PRIVATE ${BROKERSIM_HEADERS})
-    elseif(name STREQUAL brokersim_rules)
-        target_precompile_headers(${name} PRIVATE ${BROKERSIM_HEADERS} ${BROKERSIM_SIM_HEADERS})
-    elseif(ARG_SIM_HEADERS)
-        target_precompile_headers(${name} REUSE_FROM brokersim_rules)
     else()
         target_precompile_headers(${name} REUSE_FROM broker_base)
     endif()

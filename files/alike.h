@@ -2,7 +2,6 @@
 // write its accent, 12 and 12.0.
 #pragma once
 
-#include <array>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -15,31 +14,7 @@ namespace brokersim {
 /// numbers of spaces, a last period, or in how they write whole numbers.
 std::string folded(std::string_view text);
 
-/// The text with a name for each character that cannot be seen, such as <U+00A0>.
-std::string visible(std::string_view text);
-/// The same for the beginning of a text that may be long.
-std::string visible_excerpt(std::string_view text);
-
-bool is_utf8(std::string_view text);
-
-struct Quotes {
-    std::string_view open;
-    std::string_view close;
-};
-/// What people and programs write around texts, Python around bytes too: b'm0'.
-inline constexpr std::array all_quotes{Quotes{"\"", "\""},
-                                       Quotes{"'", "'"},
-                                       Quotes{"b'", "'"},
-                                       Quotes{"b\"", "\""},
-                                       Quotes{"“", "”"},
-                                       Quotes{"„", "“"},
-                                       Quotes{"„", "”"},
-                                       Quotes{"‘", "’"},
-                                       Quotes{"«", "»"},
-                                       Quotes{"`", "`"},
-                                       Quotes{"bytearray(b'", "')"}};
-
-/// The text inside one pair of quotes of any kind; other texts as they are.
+/// The text inside one pair of quotes of any kind, Python's b'm0' too; other texts as they are.
 std::string_view unquoted(std::string_view text);
 
 /// Finds a text of each list that a program has probably made from one text: by a change that

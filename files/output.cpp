@@ -1,7 +1,7 @@
 // Keeps the first error of standard output until the end.
 #include "files/output.h"
 
-#include "files/console.h"
+#include "files/escape.h"
 
 #include <cerrno>
 #include <csignal>

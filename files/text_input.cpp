@@ -1,282 +1,181 @@
-// Reads blocks, unpacks and decodes them, and makes all line ends equal.
+// zlib unpacks, and passes other files through. GLib converts the character set.
 #include "files/text_input.h"
+
+#include "files/glib.h"
 
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <array>
 #include <cerrno>
-#include <cstdio>
 #include <cstring>
-#include <fcntl.h>
 #include <filesystem>
+#include <fstream>
 #include <iostream>
 #include <unistd.h>
+#include <utility>
+#include <zlib.h>
 
 namespace brokersim {
 namespace {
 
-constexpr std::size_t block_bytes = TextBuffer::block_bytes;
-constexpr std::string_view gzip_mark = "\x1f\x8b";
-std::unique_ptr<Unpacker> (*make_gunzip)() = nullptr;
-
-/// Files that are no text, by their first bytes.
-struct Foreign {
-    std::string_view begin;
-    std::string_view what;
-};
-constexpr std::array foreign = {
-    Foreign{"\x28\xb5\x2f\xfd", "it is compressed with zstd: unpack it first, with `zstd -d`"},
-    Foreign{"\xfd\x37zXZ", "it is compressed with xz: unpack it first, with `xz -d`"},
-    Foreign{"BZh", "it is compressed with bzip2: unpack it first, with `bzip2 -d`"},
-    Foreign{"\x04\x22\x4d\x18", "it is compressed with lz4: unpack it first, with `lz4 -d`"},
-    Foreign{"PK\x03\x04", "it is a zip archive: unpack it first, with `unzip`"},
-    Foreign{"7z\xbc\xaf", "it is a 7z archive: unpack it first, with `7z x`"},
-    Foreign{"version https://git-lfs.github.com/spec/",
-            "it is only the pointer of Git LFS: fetch the file itself, with `git lfs pull`"},
-    Foreign{"SQLite format 3", "it is an SQLite database, no text"},
-    Foreign{"%PDF-", "it is a PDF, no text"}};
+constexpr std::size_t block_bytes = 1U << 16U;
+constexpr const char* byte_order_mark = "\ufeff";
+constexpr std::string_view cut_off = "its compressed data is cut off";
 
 std::string reason_of(int error) {
     return error == ENOENT ? "there is no such file" : std::strerror(error);
-}
-
-/// A tar archive has its name behind that of the first file.
-bool is_tar(std::string_view bytes) {
-    constexpr std::size_t place = 257;
-    return bytes.size() > place + 5 && bytes.substr(place, 5) == "ustar";
-}
-
-ReadBytes reader_of(const std::string& path) {
-    struct File {
-        explicit File(const std::string& path)
-            : descriptor{::open(path.c_str(), O_RDONLY | O_CLOEXEC)}, error{errno} {}
-        File(const File&) = delete;
-        File& operator=(const File&) = delete;
-        ~File() {
-            if (descriptor >= 0) {
-                ::close(descriptor);
-            }
-        }
-        int descriptor;
-        int error;
-    };
-    return [file = std::make_shared<File>(path)](char* to, std::size_t most) -> std::ptrdiff_t {
-        if (file->descriptor < 0) {
-            errno = file->error;
-            return -1;
-        }
-        ssize_t got = -1;
-        do {
-            got = ::read(file->descriptor, to, most);
-        } while (got < 0 && errno == EINTR);
-        return got;
-    };
-}
-
-std::expected<Text, std::string> read_up_to(TextInput& input, std::size_t most) {
-    Text read;
-    auto const block = std::make_unique_for_overwrite<char[]>(block_bytes);
-    while (read.text.size() < most) {
-        input.read(block.get(), static_cast<std::streamsize>(
-                                    std::min<std::size_t>(block_bytes, most - read.text.size())));
-        if (input.gcount() == 0) {
-            break;
-        }
-        read.text.append(block.get(), static_cast<std::size_t>(input.gcount()));
-    }
-    if (!input.error().empty()) {
-        return std::unexpected(input.error());
-    }
-    read.form = input.form();
-    return read;
-}
-
-std::expected<Text, std::string> read_all(TextInput& input, SizeLimit limit) {
-    auto read = read_up_to(input, limit.bytes);
-    if (read && input.peek() != TextInput::traits_type::eof()) {
-        return std::unexpected(too_large(limit));
-    }
-    return read;
-}
-
-}  // namespace
-
-void read_gzip_with(std::unique_ptr<Unpacker> (*make)()) {
-    make_gunzip = make;
-}
-
-TextBuffer::int_type TextBuffer::underflow() {
-    text_.clear();
-    while (text_.empty() && !ended_) {
-        read_block();
-    }
-    setg(text_.data(), text_.data(), text_.data() + text_.size());
-    return text_.empty() ? traits_type::eof() : traits_type::to_int_type(text_.front());
-}
-
-std::size_t TextBuffer::read_some(char* to, std::size_t most) {
-    if (gptr() == egptr() && needs_no_decoding()) {
-        std::string_view const block = read_from_file(to, most);
-        if (block.find('\r') == std::string_view::npos) {
-            return block.size();
-        }
-        text_.clear();
-        add_lines(block);
-        setg(text_.data(), text_.data(), text_.data() + text_.size());
-    }
-    if (sgetc() == traits_type::eof()) {
-        return 0;
-    }
-    return static_cast<std::size_t>(
-        sgetn(to, std::min(static_cast<std::streamsize>(most), in_avail())));
-}
-
-bool TextBuffer::needs_no_decoding() const {
-    return !ended_ && line_ended_ && !after_return_ && !form_.compressed &&
-           form_.encoding == Encoding::utf8;
-}
-
-std::string_view TextBuffer::read_from_file(char* to, std::size_t most) {
-    std::ptrdiff_t const got = read_(to, most);
-    if (got < 0) {
-        fail(reason_of(errno));
-        return {};
-    }
-    ended_ = got == 0;
-    return {to, static_cast<std::size_t>(got)};
-}
-
-void TextBuffer::read_block() {
-    if (block_ == nullptr) {
-        block_ = std::make_unique_for_overwrite<char[]>(block_bytes);
-    }
-    std::string_view const block = read_from_file(block_.get(), block_bytes);
-    if (!error_.empty() || !unpack(block)) {
-        return;
-    }
-    constexpr std::size_t enough = 512;  // to know what it is
-    if (!begun_ && bytes_.size() < enough && !ended_) {
-        return;
-    }
-    if (!begun_) {
-        begin();
-    }
-    std::string decoded;
-    if (!decode(form_.encoding, bytes_, decoded)) {
-        fail("it is damaged: half a character of UTF-16 or UTF-32");
-    }
-    add_lines(decoded);
-}
-
-/// Appends the unpacked bytes to `bytes_`.
-bool TextBuffer::unpack(std::string_view packed) {
-    if (!begun_ && !form_.compressed && (bytes_ + std::string{packed}).starts_with(gzip_mark)) {
-        if (make_gunzip == nullptr) {
-            fail("it is compressed with gzip: unpack it first, with `gzip -d`");
-            return false;
-        }
-        form_.compressed = true;
-        unpacker_ = make_gunzip();
-        bytes_.append(packed);
-        std::string const all = std::move(bytes_);
-        bytes_.clear();
-        return unpack(all);
-    }
-    if (unpacker_ == nullptr) {
-        bytes_.append(packed);
-        return true;
-    }
-    if (!unpacker_->unpack(packed, bytes_)) {
-        fail("its compressed data is damaged");
-    } else if (ended_ && !unpacker_->complete()) {
-        error_ = "its compressed data is cut off";
-        cut_ = true;
-    }
-    return true;
-}
-
-void TextBuffer::begin() {
-    begun_ = true;
-    for (const Foreign& one : foreign) {
-        if (bytes_.starts_with(one.begin)) {
-            fail(std::string{one.what});
-            return;
-        }
-    }
-    if (is_tar(bytes_)) {
-        fail("it is a tar archive: unpack it first, with `tar -x`");
-        return;
-    }
-    bool const compressed = form_.compressed;
-    form_ = form_of(bytes_);
-    form_.compressed = compressed;
-    bytes_.erase(0, mark_size(form_));
-}
-
-void TextBuffer::fail(std::string why) {
-    error_ = std::move(why);
-    ended_ = true;
-    bytes_.clear();
-}
-
-void TextBuffer::add_lines(std::string_view text) {
-    if (after_return_ && text.starts_with('\n')) {
-        text.remove_prefix(1);  // the line feed of a pair that two blocks share
-        form_.line_end = form_.line_end == LineEnd::cr ? LineEnd::crlf : form_.line_end;
-    }
-    after_return_ = text.empty() ? after_return_ : text.ends_with('\r');
-    while (!text.empty()) {
-        std::size_t const end =
-            std::min(text.find('\r'), line_ended_ ? text.npos : text.find('\n'));
-        text_.append(text.substr(0, end));
-        if (end == std::string_view::npos) {
-            return;
-        }
-        bool const pair = text.substr(end, 2) == "\r\n";
-        if (!line_ended_) {
-            line_ended_ = true;
-            form_.line_end = pair ? LineEnd::crlf : text[end] == '\r' ? LineEnd::cr : LineEnd::lf;
-        }
-        text_ += '\n';
-        text.remove_prefix(end + (pair ? 2 : 1));
-    }
-}
-
-TextInput::TextInput(const std::string& path) : std::istream{nullptr}, buffer_{reader_of(path)} {
-    rdbuf(&buffer_);
-    exceptions(badbit);  // else a lack of memory would look like the end of the text
-}
-
-TextInput::TextInput(std::istream& in)
-    : std::istream{nullptr}, buffer_{[&in](char* to, std::size_t most) -> std::ptrdiff_t {
-          try {
-              in.read(to, static_cast<std::streamsize>(most));
-          } catch (const std::ios::failure&) {
-              // With exceptions(failbit), a stream also throws at its end. Its state tells why.
-          }
-          if (&in == &std::cin && std::ferror(stdin) != 0) {
-              return -1;  // std::cin takes an error for the end
-          }
-          errno = EIO;
-          return in.bad() ? -1 : in.gcount();
-      }} {
-    rdbuf(&buffer_);
-    exceptions(badbit);
 }
 
 std::string too_large(SizeLimit limit) {
     return fmt::format("it is larger than {} MiB", limit.bytes >> 20U);
 }
 
-std::expected<Text, std::string> read_text(const std::string& path, SizeLimit limit) {
-    TextInput input{path};
-    input.peek();  // finds the form
-    std::size_t const bytes_for_one = input.form().encoding == Encoding::utf8 ? 1 : 4;
-    std::error_code is_no_file;
-    if (std::filesystem::file_size(path, is_no_file) / bytes_for_one > limit.bytes && !is_no_file) {
-        return std::unexpected(too_large(limit));
+/// Removes the byte-order mark, and returns the character set that it names.
+const char* take_mark(std::string& bytes) {
+    using namespace std::string_view_literals;
+    // The mark of UTF-32 begins with that of UTF-16.
+    for (const auto& [mark, charset] : {std::pair{"\xff\xfe\0\0"sv, "UTF-32LE"},
+                                        {"\0\0\xfe\xff"sv, "UTF-32BE"},
+                                        {"\xff\xfe"sv, "UTF-16LE"},
+                                        {"\xfe\xff"sv, "UTF-16BE"},
+                                        {"\xef\xbb\xbf"sv, "UTF-8"}}) {
+        if (bytes.starts_with(mark)) {
+            bytes.erase(0, mark.size());
+            return charset;
+        }
     }
+    return nullptr;
+}
+
+std::string_view first_line_end(std::string_view text) {
+    text.remove_prefix(std::min(text.find_first_of("\r\n"), text.size()));
+    return text.starts_with("\r\n") ? "\r\n" : text.starts_with('\r') ? "\r" : "\n";
+}
+
+std::expected<Text, std::string> read_all(TextInput& input, SizeLimit limit) {
+    auto read = input.take(limit.bytes + 1);
+    return read && read->text.size() > limit.bytes ? std::unexpected{too_large(limit)}
+                                                   : std::move(read);
+}
+
+}  // namespace
+
+std::string encode(std::string_view text, const TextForm& form) {
+    std::string lines;
+    for (char const c : text) {
+        lines += c == '\n' ? form.line_end : std::string_view{&c, 1};
+    }
+    return form.charset == nullptr ? lines
+                                   : converted(byte_order_mark + lines, "UTF-8", form.charset);
+}
+
+TextInput::TextInput(const std::string& path)
+    : file_{gzopen(path.c_str(), "re")}, error_{file_ == nullptr ? reason_of(errno) : ""} {}
+
+TextInput::TextInput(std::istream& in)
+    : file_{&in == &std::cin ? gzdopen(dup(STDIN_FILENO), "r") : nullptr}, stream_{&in} {}
+
+TextInput::~TextInput() {
+    gzclose(file_);
+}
+
+bool TextInput::is_cut() const {
+    return error_ == cut_off;
+}
+
+std::string TextInput::read_bytes() {
+    std::string bytes(block_bytes, '\0');
+    if (file_ == nullptr) {
+        bytes.resize(static_cast<std::size_t>(stream_->rdbuf()->sgetn(bytes.data(), block_bytes)));
+        return bytes;
+    }
+    bytes.resize(gzfread(bytes.data(), 1, block_bytes, file_));
+    int status = Z_OK;
+    gzerror(file_, &status);
+    if (status == Z_ERRNO) {
+        error_ = reason_of(errno);
+    } else if (status != Z_OK && bytes.empty()) {
+        error_ = status == Z_BUF_ERROR ? cut_off : "its compressed data is damaged";
+    }
+    return bytes;
+}
+
+bool TextInput::read_block() {
+    std::string block = error_.empty() ? read_bytes() : "";
+    if (block.empty()) {
+        return false;
+    }
+    bool const is_first = !form_;
+    if (is_first) {
+        form_ = {.charset = take_mark(block), .compressed = file_ && gzdirect(file_) == 0};
+    }
+    // Payloads may be binary, so UTF-8 stays unchecked.
+    if (form_->charset != nullptr && form_->charset != std::string_view{"UTF-8"}) {
+        gsize used = 0;
+        block = converted(undecoded_ += block, form_->charset, "UTF-8", &used);
+        if (block.empty() && !undecoded_.empty()) {
+            error_ = fmt::format("it is damaged: not all of it is {}", form_->charset);
+        }
+        undecoded_.erase(0, used);
+    }
+    if (is_first) {
+        form_->line_end = first_line_end(block);
+    }
+    if (!after_return_ && !block.contains('\r')) {
+        text_ += block;
+        return true;
+    }
+    for (char const c : block) {
+        if (!std::exchange(after_return_, c == '\r') || c != '\n') {
+            text_ += c == '\r' ? '\n' : c;
+        }
+    }
+    return true;
+}
+
+std::optional<std::string_view> TextInput::next_line() {
+    std::size_t end = text_.find('\n', next_);
+    while (end == std::string::npos) {
+        text_.erase(0, std::exchange(next_, 0));
+        std::size_t const searched = text_.size();
+        if (searched > large_text.bytes) {
+            error_ = fmt::format("it has a line of more than {} MiB", large_text.bytes >> 20U);
+            return std::nullopt;
+        }
+        if (!read_block()) {
+            if (text_.empty()) {
+                return std::nullopt;
+            }
+            text_ += '\n';
+        }
+        end = text_.find('\n', searched);
+    }
+    std::size_t const begin = std::exchange(next_, end + 1);
+    return std::string_view{text_}.substr(begin, end - begin);
+}
+
+bool TextInput::is_at_end() {
+    while (next_ == text_.size() && read_block()) {
+    }
+    return next_ == text_.size();
+}
+
+std::expected<Text, std::string> TextInput::take(std::size_t most) {
+    while (text_.size() < most && read_block()) {
+    }
+    if (!error_.empty()) {
+        return std::unexpected{error_};
+    }
+    text_.resize(std::min(text_.size(), most));
+    return Text{std::move(text_), form_.value_or(TextForm{})};
+}
+
+std::expected<Text, std::string> read_text(const std::string& path, SizeLimit limit) {
+    std::error_code is_no_file;
+    if (std::filesystem::file_size(path, is_no_file) > limit.bytes && !is_no_file) {
+        return std::unexpected{too_large(limit)};
+    }
+    TextInput input{path};
     return read_all(input, limit);
 }
 
@@ -286,27 +185,20 @@ std::expected<Text, std::string> read_text(std::istream& in, SizeLimit limit) {
 }
 
 std::expected<Text, std::string> read_text(const std::string& path, std::size_t most) {
-    TextInput input{path};
-    return read_up_to(input, most);
+    return TextInput{path}.take(most);
 }
 
 std::expected<std::string, std::string> read_bytes(const std::string& path) {
-    ReadBytes const read = reader_of(path);
+    std::ifstream file{path, std::ios::binary};
     std::string bytes;
-    std::vector<char> block(block_bytes);
-    for (;;) {
-        std::ptrdiff_t const got = read(block.data(), block.size());
-        if (got < 0) {
-            return std::unexpected(reason_of(errno));
-        }
-        if (got == 0) {
-            return bytes;
-        }
-        if (bytes.size() >= large_text.bytes) {
-            return std::unexpected(too_large(large_text));
-        }
-        bytes.append(block.data(), static_cast<std::size_t>(got));
+    for (std::array<char, block_bytes> block; file && bytes.size() <= large_text.bytes;) {
+        file.read(block.data(), block_bytes);
+        bytes.append(block.data(), static_cast<std::size_t>(file.gcount()));
     }
+    if (!file.eof()) {
+        return std::unexpected{file ? too_large(large_text) : reason_of(errno)};
+    }
+    return bytes;
 }
 
 }  // namespace brokersim

@@ -1,108 +1,27 @@
 // The one way in for text files: scenarios, histories, known findings, patches, bundles and
 // results.
 //
-// A file says by its content how it was saved: UTF-8, UTF-16 or UTF-32, with or without a
-// byte-order mark; line feeds, carriage returns or both; compressed with gzip. Readers get UTF-8
-// without a mark and with line feeds. Other forms are named, with the way out.
+// A file may be compressed with gzip, and have any line ends. It is UTF-8 unless a byte-order mark
+// names UTF-16 or UTF-32. Readers get UTF-8 without a mark and with line feeds.
 #pragma once
 
-#include "files/encoding.h"
-
 #include <cstddef>
+#include <cstdint>
 #include <expected>
-#include <functional>
-#include <istream>
-#include <memory>
-#include <streambuf>
+#include <iosfwd>
+#include <optional>
 #include <string>
+#include <string_view>
+
+struct gzFile_s;
 
 namespace brokersim {
 
-/// Undoes a compression, block by block.
-class Unpacker {
-public:
-    Unpacker() = default;
-    Unpacker(const Unpacker&) = delete;
-    Unpacker& operator=(const Unpacker&) = delete;
-    virtual ~Unpacker() = default;
-
-    /// Appends the content of the next packed bytes to `text`. Returns false if they are damaged.
-    virtual bool unpack(std::string_view packed, std::string& text) = 0;
-    /// Whether nothing is missing at the end.
-    [[nodiscard]] virtual bool complete() const = 0;
-};
-
-/// Reads gzip from now on. Without this call, a compressed file is refused with the way out: not
-/// every program that judges a history links zlib.
-void read_gzip_with(std::unique_ptr<Unpacker> (*make)());
-
-/// Reads up to `most` bytes to `to`. Returns their number, 0 at the end; an error sets errno and
-/// returns -1.
-using ReadBytes = std::function<std::ptrdiff_t(char* to, std::size_t most)>;
-
-/// Decodes while it reads, so that a long history need not fit in memory.
-class TextBuffer final : public std::streambuf {
-public:
-    static constexpr std::size_t block_bytes = 1U << 16U;
-
-    explicit TextBuffer(ReadBytes read) : read_{std::move(read)} {}
-
-    /// Reads up to `most` bytes of the text, at least one, to `to`. Returns their number, 0 at the
-    /// end. UTF-8 with line feeds goes there from the file without a copy.
-    std::size_t read_some(char* to, std::size_t most);
-
-    /// Ends the text with an error.
-    void fail(std::string why);
-
-    /// Why the text ended before its end; empty: it did not.
-    [[nodiscard]] const std::string& error() const { return error_; }
-    /// Whether the text that was read is right, and only its end is missing.
-    [[nodiscard]] bool is_cut() const { return cut_; }
-    /// How the file was saved; known once something was read.
-    [[nodiscard]] const TextForm& form() const { return form_; }
-
-protected:
-    int_type underflow() override;
-
-private:
-    [[nodiscard]] bool needs_no_decoding() const;
-    /// Empty at the end, and after an error.
-    std::string_view read_from_file(char* to, std::size_t most);
-    void read_block();
-    void begin();
-    bool unpack(std::string_view packed);
-    void add_lines(std::string_view text);
-
-    ReadBytes read_;
-    std::unique_ptr<char[]> block_;  // read from the file at once
-    std::unique_ptr<Unpacker> unpacker_;
-    std::string bytes_;  // unpacked, not yet decoded
-    std::string text_;   // what the reader gets next
-    std::string error_;
-    TextForm form_;
-    bool begun_ = false;
-    bool ended_ = false;
-    bool cut_ = false;
-    bool line_ended_ = false;  // the form has the first line end
-    bool after_return_ = false;
-};
-
-/// A text file, or another stream, as a stream of UTF-8 lines.
-class TextInput final : public std::istream {
-public:
-    /// Opens a file. If that fails, error() says why, and the stream is at its end.
-    explicit TextInput(const std::string& path);
-    /// Decodes `in`, such as standard input.
-    explicit TextInput(std::istream& in);
-
-    std::size_t read_some(char* to, std::size_t most) { return buffer_.read_some(to, most); }
-    void fail(std::string why) { buffer_.fail(std::move(why)); }
-    [[nodiscard]] const std::string& error() const { return buffer_.error(); }
-    [[nodiscard]] bool is_cut() const { return buffer_.is_cut(); }
-    [[nodiscard]] const TextForm& form() const { return buffer_.form(); }
-
-private:
-    TextBuffer buffer_;
+/// How a text was saved.
+struct TextForm {
+    const char* charset = nullptr;     // as its byte-order mark says; nullptr: it has none
+    std::string_view line_end = "\n";  // of its first line
+    bool compressed = false;
 };
 
 /// A whole text file.
@@ -111,6 +30,9 @@ struct Text {
     TextForm form;
 };
 
+/// Turns UTF-8 with line feeds back into the form in which it was read; does not compress.
+std::string encode(std::string_view text, const TextForm& form);
+
 /// A reader refuses a longer text, so that a compressed file or a device cannot fill the memory.
 struct SizeLimit {
     std::size_t bytes;
@@ -118,8 +40,43 @@ struct SizeLimit {
 /// For files that programs write, and for one line of a history.
 inline constexpr SizeLimit large_text{std::size_t{1} << 30U};
 
-/// "it is larger than 16 MiB"
-std::string too_large(SizeLimit limit);
+/// Reads block by block, so that a long history need not fit in memory.
+class TextInput {
+public:
+    /// If the file cannot be opened, error() says why, and the text is empty.
+    explicit TextInput(const std::string& path);
+    /// Of all streams, only std::cin may be compressed.
+    explicit TextInput(std::istream& in);
+    TextInput(const TextInput&) = delete;
+    TextInput& operator=(const TextInput&) = delete;
+    ~TextInput();
+
+    /// The next line without its line feed, valid until the next call; nullopt at the end.
+    [[nodiscard]] std::optional<std::string_view> next_line();
+    /// Whether no text follows that line. Invalidates it, and may wait for input.
+    [[nodiscard]] bool is_at_end();
+    /// Reads the first `most` bytes instead of lines.
+    [[nodiscard]] std::expected<Text, std::string> take(std::size_t most);
+
+    /// Why the text ended early; empty: it did not.
+    [[nodiscard]] const std::string& error() const { return error_; }
+    /// Whether the text that was read is right, and only its end is missing.
+    [[nodiscard]] bool is_cut() const;
+
+private:
+    /// Appends to `text_`. Returns false at the end.
+    bool read_block();
+    std::string read_bytes();
+
+    gzFile_s* file_ = nullptr;
+    std::istream* stream_ = nullptr;
+    std::optional<TextForm> form_;  // known from the first block
+    std::string undecoded_;         // the beginning of a character
+    bool after_return_ = false;
+    std::string text_;
+    std::size_t next_ = 0;  // the next line in `text_`
+    std::string error_;
+};
 
 /// Reads a whole file or stream. Errors: why it cannot be read, without its path.
 std::expected<Text, std::string> read_text(const std::string& path, SizeLimit limit = large_text);

@@ -1,10 +1,10 @@
 // The one way out for files: nothing of a user's is ever half written.
 //
 // The new content is written beside the old and renamed over it once it is complete, with the mode
-// and the owner of the old file, and through a link. Where a file cannot be replaced - it has other
-// names or another owner, its folder takes no new file, or it is mounted by itself - its space is
-// reserved first, and the old content is written back if anything fails. Devices, pipes and the
-// files behind standard output and standard error are written to as they are.
+// of the old file, and through a link. Where a file cannot be replaced - it has other names or
+// another owner, its folder takes no new file, or it is mounted by itself - it is overwritten once
+// its space is reserved. Devices, pipes and the files behind standard output and standard error are
+// written to as they are.
 #pragma once
 
 #include <expected>
@@ -17,7 +17,7 @@ namespace brokersim {
 /// that name is ./-.
 inline constexpr std::string_view standard_output = "-";
 
-/// Writes a file, new or old. Errors: why it could not; an old file then has its old content.
+/// Writes a file, new or old. Errors: why it could not; a full disk leaves the old content.
 std::expected<void, std::string> write_file(const std::string& path, std::string_view content);
 
 /// Whether write_file() can work, as far as names and permissions tell: asked before long work

@@ -53,7 +53,6 @@ install(FILES ${PROJECT_SOURCE_DIR}/scenarios/scenario.v1.schema.json
     DESTINATION share/brokersim/scenarios)
 install(FILES ${PROJECT_SOURCE_DIR}/reports/import/recorder.py
     DESTINATION share/brokersim/reports/import)
-install(FILES ${PROJECT_SOURCE_DIR}/reports/recorder.py DESTINATION share/brokersim/reports)
 install(DIRECTORY ${PROJECT_SOURCE_DIR}/sim/campaign/ready DESTINATION share/brokersim/sim/campaign
     USE_SOURCE_PERMISSIONS PATTERN __pycache__ EXCLUDE)
 install(CODE [[brokersim_install_manual("${CMAKE_INSTALL_PREFIX}/share/brokersim")]])
@@ -73,31 +72,29 @@ if(BROKERSIM_PLANTS)
         PATTERN CMakeFiles EXCLUDE)
 endif()
 
-# For find_package(brokersim), on request: cmake --install FOLDER --component development. Real
-# clients stay out, because they need librdkafka.
+# For find_package(brokersim), on request: cmake --install FOLDER --component development. One
+# archive has all libraries, and a program takes from it what it calls. Real clients and brokerd
+# stay out.
 get_property(libraries GLOBAL PROPERTY BROKERSIM_LIBRARIES)
-list(REMOVE_ITEM libraries brokersim_live)
+list(REMOVE_ITEM libraries brokersim_live broker_posix broker_daemon)
+list(TRANSFORM libraries REPLACE ".+" "$<TARGET_OBJECTS:\\0>")
+add_library(installable_libraries STATIC EXCLUDE_FROM_ALL ${libraries})
+set_target_properties(installable_libraries PROPERTIES OUTPUT_NAME brokersim LINKER_LANGUAGE CXX)
 set(development COMPONENT development EXCLUDE_FROM_ALL)
 set(config lib/cmake/brokersim)
-set_target_properties(brokersim_sim PROPERTIES EXPORT_NAME brokersim::sim)
-set_target_properties(brokersim_command PROPERTIES EXPORT_NAME brokersim::command)
-set_target_properties(brokersim_reports PROPERTIES EXPORT_NAME brokersim::reports)
-set_target_properties(broker_env PROPERTIES EXPORT_NAME broker::env)
-add_custom_target(installable_libraries)
-add_dependencies(installable_libraries ${libraries})
-list(TRANSFORM libraries REPLACE "(.+)" "$<TARGET_FILE:\\1>" OUTPUT_VARIABLE archives)
-install(CODE "brokersim_build_first(installable_libraries \"${archives}\")" ${development})
-install(TARGETS ${libraries} broker_env brokersim_flags brokersim_reports brokersim_sim
-    brokersim_command
-    EXPORT brokersim DESTINATION lib ${development})
-install(EXPORT brokersim DESTINATION ${config} FILE brokersimTargets.cmake ${development})
+install(CODE "brokersim_build_first(installable_libraries $<TARGET_FILE:installable_libraries>)"
+    ${development})
+install(FILES $<TARGET_FILE:installable_libraries> DESTINATION lib ${development})
+set(linked ${CONTEXT_LIBRARY} ${CSV_LIBRARY} ${EDLIB_LIBRARY} ${GLIB_LIBRARY} ${ISAL_LIBRARY}
+    ${LZ4_LIBRARY} ${RE2_LIBRARY} ${SIMDJSON_LIBRARY} ${SNAPPY_LIBRARY} ${ZSTD_LIBRARY} stdc++exp)
+configure_file(brokersimConfig.cmake.in brokersimConfig.cmake @ONLY)
 foreach(folder broker_core faults files reports scenarios sim)
     install(DIRECTORY ${PROJECT_SOURCE_DIR}/${folder} DESTINATION include/brokersim ${development}
         FILES_MATCHING PATTERN "*.h")
 endforeach()
 include(CMakePackageConfigHelpers)
 write_basic_package_version_file(brokersimConfigVersion.cmake COMPATIBILITY SameMinorVersion)
-install(FILES add_system.cmake brokersimConfig.cmake own_program.cpp.in
+install(FILES add_system.cmake own_program.cpp.in ${here}/brokersimConfig.cmake
     ${CMAKE_CURRENT_BINARY_DIR}/brokersimConfigVersion.cmake
     DESTINATION ${config} ${development})
 

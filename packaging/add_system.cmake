@@ -5,7 +5,7 @@ function(brokersim_add_system name)
     set(glue ${CMAKE_CURRENT_BINARY_DIR}/${name}_program.cpp)
     configure_file(${CMAKE_CURRENT_FUNCTION_LIST_DIR}/own_program.cpp.in ${glue} @ONLY)
     add_executable(${name} ${ARGN} ${glue})
-    target_link_libraries(${name} PRIVATE brokersim::own_main)
+    target_link_libraries(${name} PRIVATE brokersim::commands)
     # For backtraces, and so that an error that AddressSanitizer finds ends only one node.
     target_compile_options(${name} PRIVATE -g -fsanitize-recover=address)
 endfunction()

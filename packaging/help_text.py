@@ -55,8 +55,8 @@ def read_option(signature: str, text: str) -> Option:
         bounds and f"From {int(bounds[1]):,} to {int(bounds[2]):,}.",
         parts["default"] and f"Default: {parts['default']}.",
         parts["repeats"] and not positional and "repeated" not in text and "May be repeated.",
-        parts["needs"] and f"Needs {parts['needs'].replace(' ', ' and ')}.",
-        parts["excludes"] and f"Not with {parts['excludes'].replace(' ', ', ')}.",
+        parts["needs"] and f"Needs {' and '.join(sorted(parts['needs'].split()))}.",
+        parts["excludes"] and f"Not with {', '.join(sorted(parts['excludes'].split()))}.",
         parts["variable"] and f"Variable: {parts['variable']}."]
     return Option(name.strip(), text, [note for note in notes if isinstance(note, str) and note])
 

@@ -1,4 +1,4 @@
-# One library per folder, in the order of dependencies: each may use only those above it in this
+# The folders in the order of dependencies: each may use only those above it in this
 # list. tests/house/includes.py applies the same table to every #include.
 add_subdirectory(engine)
 add_subdirectory(devices)
@@ -23,33 +23,30 @@ add_subdirectory(mutants)
 add_subdirectory(live)
 add_subdirectory(command)
 
-# For external programs: a run with all its dependencies, or the whole command without main().
+# The target that the manual names: a run with all its dependencies, and the judge of histories.
 add_library(brokersim_sim INTERFACE)
 target_link_libraries(brokersim_sim
-    INTERFACE brokersim::run brokersim::enumerate brokersim::reports brokersim::temporary_file)
+    INTERFACE brokersim::run brokersim::check brokersim::temporary_file)
 add_library(brokersim::sim ALIAS brokersim_sim)
-add_library(brokersim_command INTERFACE)
-target_link_libraries(brokersim_command INTERFACE brokersim::broker_commands brokersim::sim)
-add_library(brokersim::command ALIAS brokersim_command)
 
 # `mutants run --patch` compiles this file alone, with the name of the planted bug.
 set_source_files_properties(command/planted.cpp PROPERTIES
     SKIP_UNITY_BUILD_INCLUSION ON SKIP_PRECOMPILE_HEADERS ON)
 add_executable(brokersim command/planted.cpp)
 target_link_libraries(brokersim PRIVATE brokersim_main)
-# The same program with a broker that reports its coverage: the worker of a guided search.
+# Only its command `run`, for the first verdict of `./dev run`.
+add_executable(brokersim-run command/planted.cpp)
+target_link_libraries(brokersim-run PRIVATE brokersim_run_main)
+# All of it with a broker that reports its coverage: the worker of a guided search.
 add_executable(brokersim-search command/planted.cpp)
 target_link_libraries(brokersim-search PRIVATE covered_broker brokersim_main)
 add_custom_command(TARGET brokersim-search POST_BUILD
     COMMAND brokersim-search code-map $<TARGET_FILE:brokersim-search>.map VERBATIM)
 if(TARGET brokersim_live)
-    add_executable(brokersim-live
-        command/live_main.cpp command/live_cli.cpp command/out_option.cpp command/program.cpp
-        command/seed_option.cpp command/planted.cpp)
-    target_link_libraries(brokersim-live
-        PRIVATE brokersim::live brokersim::commands brokersim::gzip CLI11::CLI11)
+    add_executable(brokersim-live command/live_main.cpp command/live_cli.cpp command/planted.cpp)
+    target_link_libraries(brokersim-live PRIVATE brokersim::live brokersim::run_command)
     brokersim_compile_fast(brokersim-live)
-    target_precompile_headers(brokersim-live REUSE_FROM brokersim_rules)
+    target_precompile_headers(brokersim-live REUSE_FROM broker_base)
     # With the brokers of the incident, whose scenarios people try first.
     add_custom_target(live DEPENDS brokersim-live brokerd)
     if(BROKERSIM_PLANTS)

@@ -2,7 +2,7 @@
 include(register.cmake)
 
 # brokersim_test(NAME [options] [SIM_HEADERS] SOURCES... LINK libraries...): a Catch2 program. Each
-# TEST_CASE becomes the test "NAME:CASE". SIM_HEADERS: as for brokersim_library().
+# TEST_CASE becomes the test "NAME:CASE". SIM_HEADERS: precompiles those of a run and a node, too.
 function(brokersim_test name)
     brokersim_parse_test_options(SIM_HEADERS "SOURCES;LINK")
     add_executable(${name} ${ARG_SOURCES} ${PROJECT_SOURCE_DIR}/tests/support/rapidcheck_seed.cpp)
@@ -18,7 +18,7 @@ function(brokersim_test name)
         # Without Catch2, whose CHECK must be defined after that of the broker.
         target_precompile_headers(${name} PRIVATE ${BROKERSIM_HEADERS} <rapidcheck.h>)
     elseif(ARG_SIM_HEADERS)
-        target_precompile_headers(${name} REUSE_FROM brokersim_rules)
+        target_precompile_headers(${name} REUSE_FROM test_headers)
         # In a build without precompiled headers, the broker's CHECK must still be defined before
         # that of Catch2, which then replaces it.
         set_target_properties(${name} PROPERTIES
@@ -39,6 +39,21 @@ function(brokersim_test name)
     brokersim_add_test("${name}:ctest knows every case of the program" ${ARGN}
         COMMAND ${Python3_EXECUTABLE} ${list_cases} compare $<TARGET_FILE:${name}> ${ARG_SOURCES})
 endfunction()
+
+# Each unit of these tests would parse them for five seconds.
+add_library(test_headers OBJECT EXCLUDE_FROM_ALL ${PROJECT_SOURCE_DIR}/sim/command/planted.cpp)
+target_link_libraries(test_headers PRIVATE brokersim_flags)
+brokersim_compile_fast(test_headers)
+target_precompile_headers(test_headers PRIVATE ${BROKERSIM_HEADERS}
+    ${PROJECT_SOURCE_DIR}/broker_core/broker/node.h ${PROJECT_SOURCE_DIR}/sim/run.h
+    ${PROJECT_SOURCE_DIR}/scenarios/src/format/run_config.h)
+
+# All code that tests call.
+add_library(tested_reports INTERFACE)
+target_link_libraries(tested_reports INTERFACE brokersim::pages brokersim::check)
+add_library(tested_sim INTERFACE)
+target_link_libraries(tested_sim INTERFACE brokersim::commands brokersim::mutants
+    brokersim::enumerate)
 
 add_subdirectory(bench)
 add_subdirectory(broker_core)

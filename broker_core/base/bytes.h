@@ -2,6 +2,7 @@
 #pragma once
 
 #include <algorithm>
+#include <bit>
 #include <concepts>
 #include <cstddef>
 #include <cstdint>
@@ -25,21 +26,6 @@ inline ByteSpan as_bytes(std::string_view text) {
 void append(Bytes& target, ByteSpan source);
 void append_zeros(Bytes& target, std::size_t count);
 
-namespace detail {
-template <std::integral T>
-constexpr T swap_bytes(T value) {
-    if constexpr (sizeof(T) == 1) {
-        return value;
-    } else if constexpr (sizeof(T) == 2) {
-        return static_cast<T>(__builtin_bswap16(static_cast<std::uint16_t>(value)));
-    } else if constexpr (sizeof(T) == 4) {
-        return static_cast<T>(__builtin_bswap32(static_cast<std::uint32_t>(value)));
-    } else {
-        return static_cast<T>(__builtin_bswap64(static_cast<std::uint64_t>(value)));
-    }
-}
-}  // namespace detail
-
 // All supported machines are little-endian; only the four functions below rely on that.
 static_assert(__BYTE_ORDER__ == __ORDER_LITTLE_ENDIAN__);
 
@@ -52,7 +38,7 @@ T load_le(const std::byte* data) {
 }
 template <std::integral T>
 T load_be(const std::byte* data) {
-    return detail::swap_bytes(load_le<T>(data));
+    return std::byteswap(load_le<T>(data));
 }
 template <std::integral T>
 void store_le(std::byte* data, T value) {
@@ -60,7 +46,7 @@ void store_le(std::byte* data, T value) {
 }
 template <std::integral T>
 void store_be(std::byte* data, T value) {
-    store_le(data, detail::swap_bytes(value));
+    store_le(data, std::byteswap(value));
 }
 
 /// Appends the values in their order; one call for all is faster than one for each.

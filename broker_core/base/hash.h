@@ -24,21 +24,11 @@ constexpr std::uint64_t fold64(std::uint64_t state, std::uint64_t word) {
     return std::rotl(state, 29) + 0xd6e8feb86659fd93ULL;
 }
 
-/// Hash of bytes. Depends only on content and length, on every machine.
-inline std::uint64_t hash_bytes(ByteSpan bytes, std::uint64_t seed = 0) {
-    std::uint64_t state = fold64(seed, bytes.size());
-    std::size_t i = 0;
-#pragma GCC unroll 4
-    for (; i + 8 <= bytes.size(); i += 8) {
-        state = fold64(state, load_le<std::uint64_t>(bytes.data() + i));
-    }
-    std::uint64_t tail = 0;
-    for (std::size_t shift = 0; i < bytes.size(); ++i, shift += 8) {
-        tail |= static_cast<std::uint64_t>(bytes[i]) << shift;
-    }
-    return mix64(fold64(state, tail));
-}
+/// XXH3, which gives the same value on every machine.
+std::uint64_t hash_bytes(ByteSpan bytes);
 
+/// Stays by hand: it names the streams of random numbers, and data directories store it as the id
+/// of their cluster.
 constexpr std::uint64_t hash_text(std::string_view text) {
     std::uint64_t state = 0xcbf29ce484222325ULL;
     for (char const c : text) {

@@ -6,10 +6,10 @@
 #include "broker_core/base/ids.h"
 #include "broker_core/base/probes.h"
 #include "broker_core/broker/topics.h"
+#include "broker_core/env/network.h"
 #include "broker_core/protocol/error_code.h"
 #include "broker_core/protocol/frame.h"
 #include "broker_core/wal/promise.h"
-#include "sim/contract/network.h"
 
 #include <cstdint>
 #include <map>

@@ -245,7 +245,7 @@ void GroupRequests::answer_offset_fetch(const Read& read, KafkaError error) {
         return;
     }
     protocol::OffsetFetchRequest const fetch =
-        *protocol::decode_offset_fetch_request(read.request, read.version);
+        *protocol::decode<protocol::OffsetFetchRequest>(read.request, read.version);
     protocol::OffsetFetchResponse response;
     response.error = error;
     const groups::OffsetTable::OfGroup* const offsets =
@@ -410,7 +410,7 @@ void GroupRequests::on_describe_groups(Instant now, const ClientRequest& request
 
 void GroupRequests::answer_describe_groups(const Read& read, KafkaError error) {
     protocol::DescribeGroupsRequest const describe =
-        *protocol::decode_describe_groups_request(read.request, read.version);
+        *protocol::decode<protocol::DescribeGroupsRequest>(read.request, read.version);
     protocol::DescribeGroupsResponse response;
     std::set<std::string_view> answered;  // a request must not multiply the members
     for (std::string_view const name : describe.groups) {

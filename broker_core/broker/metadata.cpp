@@ -39,7 +39,7 @@ void Metadata::serve_due(Time now) {
 Bytes Metadata::response_frame(Time now, const Slot& slot) const {
     using protocol::KafkaError;
     Result<protocol::MetadataRequest> const metadata =
-        protocol::decode_metadata_request(slot.frame, slot.api_version);
+        protocol::decode<protocol::MetadataRequest>(slot.frame, slot.api_version);
     protocol::MetadataResponse response;
     std::vector<BrokerId> omitted = dead_brokers(env_.network, env_.topics.brokers());
     std::string const cluster = fmt::format(FMT_COMPILE("{:016x}"), env_.cluster.value());

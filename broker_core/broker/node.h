@@ -17,16 +17,10 @@
 #include "broker_core/broker/replica.h"
 #include "broker_core/broker/replica_set.h"
 #include "broker_core/broker/topics.h"
+#include "broker_core/env/disk.h"
 #include "broker_core/env/event.h"
-#include "sim/contract/disk.h"
-#include "sim/contract/instant.h"
-#include "sim/contract/network.h"
-// Hosts compose requests with these, and may rely on this header for them.
-#include "broker_core/protocol/fetch.h"
-#include "broker_core/protocol/frame.h"
-#include "broker_core/protocol/list_offsets.h"
-#include "broker_core/protocol/produce.h"
-#include "broker_core/protocol/reassignments.h"
+#include "broker_core/env/instant.h"
+#include "broker_core/env/network.h"
 
 #include <algorithm>
 #include <deque>

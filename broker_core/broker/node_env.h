@@ -4,7 +4,7 @@
 #include "broker_core/base/probes.h"
 #include "broker_core/broker/fact.h"
 #include "broker_core/broker/node_config.h"
-#include "sim/contract/network.h"
+#include "broker_core/env/network.h"
 
 #include <optional>
 #include <vector>

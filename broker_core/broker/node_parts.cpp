@@ -40,8 +40,10 @@ bool NodeParts::route(Instant now, const ClientRequest& request) {
                            !protocol::offers(api->key, request.header.api_version))) {
         return false;
     }
-    auto const call = [&](auto decode, auto& part, auto handler) {
-        auto const message = decode(request.body, request.header.api_version);
+    auto const call = [&]<class Part, class Message>(
+                          Part& part,
+                          void (Part::*handler)(Instant, const ClientRequest&, const Message&)) {
+        auto const message = protocol::decode<Message>(request.body, request.header.api_version);
         if (message) {
             (part.*handler)(now, request, *message);
         }
@@ -52,60 +54,47 @@ bool NodeParts::route(Instant now, const ClientRequest& request) {
             return answer_api_versions(request);
         case ApiKey::produce:
             env.probes.reached(Probe::produce_entry);
-            return call(protocol::decode_produce_request, produce, &Produce::on_produce);
+            return call(produce, &Produce::on_produce);
         case ApiKey::init_producer_id:
-            return call(protocol::decode_init_producer_id_request, produce,
-                        &Produce::on_init_producer_id);
+            return call(produce, &Produce::on_init_producer_id);
         case ApiKey::fetch:
-            return call(protocol::decode_fetch_request, fetches, &Fetches::on_fetch);
+            return call(fetches, &Fetches::on_fetch);
         case ApiKey::list_offsets:
-            return call(protocol::decode_list_offsets_request, lookups,
-                        &OffsetLookups::on_list_offsets);
+            return call(lookups, &OffsetLookups::on_list_offsets);
         case ApiKey::metadata:
-            return call(protocol::decode_metadata_request, metadata, &Metadata::on_metadata);
+            return call(metadata, &Metadata::on_metadata);
         case ApiKey::create_topics:
-            return call(protocol::decode_create_topics_request, admin, &Admin::on_create_topics);
+            return call(admin, &Admin::on_create_topics);
         case ApiKey::delete_topics:
-            return call(protocol::decode_delete_topics_request, admin, &Admin::on_delete_topics);
+            return call(admin, &Admin::on_delete_topics);
         case ApiKey::create_partitions:
-            return call(protocol::decode_create_partitions_request, admin,
-                        &Admin::on_create_partitions);
+            return call(admin, &Admin::on_create_partitions);
         case ApiKey::describe_configs:
-            return call(protocol::decode_describe_configs_request, admin,
-                        &Admin::on_describe_configs);
+            return call(admin, &Admin::on_describe_configs);
         case ApiKey::alter_partition_reassignments:
-            return call(protocol::decode_alter_reassignments_request, admin,
-                        &Admin::on_alter_reassignments);
+            return call(admin, &Admin::on_alter_reassignments);
         case ApiKey::list_partition_reassignments:
-            return call(protocol::decode_list_reassignments_request, admin,
-                        &Admin::on_list_reassignments);
+            return call(admin, &Admin::on_list_reassignments);
         case ApiKey::find_coordinator:
-            return call(protocol::decode_find_coordinator_request, groups,
-                        &GroupRequests::on_find_coordinator);
+            return call(groups, &GroupRequests::on_find_coordinator);
         case ApiKey::join_group:
-            return call(protocol::decode_join_group_request, groups, &GroupRequests::on_join_group);
+            return call(groups, &GroupRequests::on_join_group);
         case ApiKey::sync_group:
-            return call(protocol::decode_sync_group_request, groups, &GroupRequests::on_sync_group);
+            return call(groups, &GroupRequests::on_sync_group);
         case ApiKey::heartbeat:
-            return call(protocol::decode_heartbeat_request, groups, &GroupRequests::on_heartbeat);
+            return call(groups, &GroupRequests::on_heartbeat);
         case ApiKey::leave_group:
-            return call(protocol::decode_leave_group_request, groups,
-                        &GroupRequests::on_leave_group);
+            return call(groups, &GroupRequests::on_leave_group);
         case ApiKey::offset_commit:
-            return call(protocol::decode_offset_commit_request, groups,
-                        &GroupRequests::on_offset_commit);
+            return call(groups, &GroupRequests::on_offset_commit);
         case ApiKey::offset_fetch:
-            return call(protocol::decode_offset_fetch_request, groups,
-                        &GroupRequests::on_offset_fetch);
+            return call(groups, &GroupRequests::on_offset_fetch);
         case ApiKey::list_groups:
-            return call(protocol::decode_list_groups_request, groups,
-                        &GroupRequests::on_list_groups);
+            return call(groups, &GroupRequests::on_list_groups);
         case ApiKey::describe_groups:
-            return call(protocol::decode_describe_groups_request, groups,
-                        &GroupRequests::on_describe_groups);
+            return call(groups, &GroupRequests::on_describe_groups);
         case ApiKey::delete_groups:
-            return call(protocol::decode_delete_groups_request, groups,
-                        &GroupRequests::on_delete_groups);
+            return call(groups, &GroupRequests::on_delete_groups);
     }
     return false;  // no enumerator
 }
@@ -117,7 +106,7 @@ bool NodeParts::answer_api_versions(ClientRequest request) {
         connections.respond(request, protocol::unsupported_api_versions());
         return true;
     }
-    if (!protocol::decode_api_versions_request(request.body, version)) {
+    if (!protocol::decode<protocol::ApiVersionsRequest>(request.body, version)) {
         return false;
     }
     connections.respond(request, protocol::offered_api_versions());

@@ -148,8 +148,8 @@ void OffsetLookups::serve_parked() {
         if (lookup.waits() && env_.running()) {
             return false;
         }
-        return serve_list_offsets(
-            lookup, *protocol::decode_list_offsets_request(lookup.request, lookup.version));
+        return serve_list_offsets(lookup, *protocol::decode<protocol::ListOffsetsRequest>(
+                                              lookup.request, lookup.version));
     });
 }
 

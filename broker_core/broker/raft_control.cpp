@@ -64,7 +64,10 @@ void RaftControl::maybe_hand_back(Time now) {
         hand_back_->begin(now);
     }
     const std::vector<Member>& voters = raft_.configuration().voters;
-    BrokerId const preferred = env_.topics.preferred(env_.partition, raft::ids_of(voters));
+    if (!std::ranges::equal(voters, voter_ids_, {}, &Member::id)) {
+        voter_ids_ = raft::ids_of(voters);
+    }
+    BrokerId const preferred = env_.topics.preferred(env_.partition, voter_ids_);
     auto const at = std::find_if(voters.begin(), voters.end(),
                                  [&](const Member& voter) { return voter.id == preferred; });
     if (hand_back_->is_due(now, raft_.leadership().could_lead(*at)) &&

@@ -65,7 +65,8 @@ private:
     const wal::Wal& wal_;
     Effects& effects_;
     std::optional<HandBack>& hand_back_;
-    Term led_term_;  // the last leadership that hand_back_ knows of
+    Term led_term_;                    // the last leadership that hand_back_ knows of
+    std::vector<BrokerId> voter_ids_;  // kept, because each step of a leader needs them
 };
 
 }  // namespace broker

@@ -7,9 +7,9 @@
 #include "broker_core/broker/fact.h"
 #include "broker_core/broker/present_disk.h"
 #include "broker_core/broker/topics.h"
+#include "broker_core/env/disk.h"
 #include "broker_core/raft/ready.h"
 #include "broker_core/wal/wal.h"
-#include "sim/contract/disk.h"
 
 #include <cstdint>
 #include <set>

@@ -13,9 +13,9 @@
 #include "broker_core/broker/effects.h"
 #include "broker_core/broker/records.h"
 #include "broker_core/broker/replica_env.h"
+#include "broker_core/env/instant.h"
 #include "broker_core/raft/raft.h"
 #include "broker_core/wal/wal.h"
-#include "sim/contract/instant.h"
 
 #include <cstdint>
 

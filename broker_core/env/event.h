@@ -3,8 +3,8 @@
 
 #include "broker_core/base/bytes.h"
 #include "broker_core/base/ids.h"
-#include "sim/contract/admin_request.h"
-#include "sim/contract/disk.h"
+#include "broker_core/env/admin_request.h"
+#include "broker_core/env/disk.h"
 
 #include <cstdint>
 #include <string_view>

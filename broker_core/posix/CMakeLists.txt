@@ -5,8 +5,8 @@ brokersim_library(broker_posix broker::posix
     LINK broker::server)
 brokersim_library(broker_daemon broker::daemon
     SOURCES amount.cpp connection_memory.cpp daemon.cpp descriptors.cpp event_loop.cpp
-            frame_reader.cpp host_lookup.cpp listener.cpp log.cpp machine_tuning.cpp
-            make_directory.cpp poller.cpp socket_network.cpp stop_signals.cpp stream.cpp
+            frame_reader.cpp log.cpp machine_tuning.cpp
+            make_directory.cpp socket_network.cpp stream.cpp
             topic_flag.cpp topic_names.cpp watch_file.cpp
     LINK broker::posix broker::server broker::compression)
 add_library(brokerd_command_line STATIC command_line.cpp)

@@ -54,7 +54,6 @@ void warn(const DaemonConfig& config, const SocketNetwork& network, Log& log) {
 
 int serve(const DaemonConfig& config) {
     StderrLog log{config.id};
-    StopSignals const signals;
     if (config.new_disk != server::NewDisk::refuse) {
         if (Result<void> const made = make_directory(config.directory); !made) {
             return refuse(log, config.directory, made.error());
@@ -88,7 +87,6 @@ int serve(const DaemonConfig& config) {
     try {
         return run_event_loop(server_config(config, topics), {.disk = **disk,
                                                               .network = **network,
-                                                              .signals = signals,
                                                               .log = log,
                                                               .peers = config.brokers,
                                                               .watch = watch ? &*watch : nullptr});

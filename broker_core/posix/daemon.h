@@ -2,7 +2,6 @@
 #pragma once
 
 #include "broker_core/posix/machine_tuning.h"
-#include "broker_core/posix/socket_network.h"
 #include "broker_core/server/config.h"
 
 #include <cstdint>
@@ -11,6 +10,12 @@
 #include <vector>
 
 namespace broker::posix {
+
+/// Where a broker accepts connections.
+struct ListenAddresses {
+    std::optional<Address> listen;   // missing: its address in the list of brokers
+    std::optional<Address> brokers;  // of other brokers only; missing: the same port
+};
 
 struct DaemonConfig {
     std::string cluster;

@@ -6,6 +6,8 @@
 #include "broker_core/server/server.h"
 
 #include <algorithm>
+#include <boost/asio/signal_set.hpp>
+#include <boost/asio/thread_pool.hpp>
 #include <chrono>
 #include <csignal>
 #include <cstdlib>
@@ -39,11 +41,22 @@ void maybe_trim_heap([[maybe_unused]] Time& due) {
 #endif
 }
 
+/// SIGHUP stays ignored if the process began so, as under nohup.
+void add_stop_signals(asio::signal_set& signals) {
+    struct sigaction inherited{};
+    ::sigaction(SIGHUP, nullptr, &inherited);
+    signals.add(SIGTERM);
+    signals.add(SIGINT);
+    if (inherited.sa_handler != SIG_IGN) {
+        signals.add(SIGHUP);
+    }
+}
+
 class EventLoop {
 public:
     explicit EventLoop(const Devices& devices)
         : log_{devices.log},
-          signals_{devices.signals},
+          signals_{devices.network.context()},
           disk_{devices.disk},
           network_{devices.network},
           peers_{devices.peers},
@@ -51,6 +64,8 @@ public:
           descriptors_{devices.peers.size()} {}
 
     int run(const server::ServerConfig& config) {
+        add_stop_signals(signals_);
+        await_signal();
         reserve_descriptors(server::partitions_formed(*config.topics, config.id));
         if (descriptors_.limit() <
             descriptors_.reserved(files_) + descriptors_.for_connections(files_)) {
@@ -62,7 +77,16 @@ public:
         // No connection is accepted meanwhile: a client would wait for an answer that other brokers
         // have.
         auto started = [&] {
-            StopAtOnce const meanwhile{signals_, log_};
+            // Reading the log blocks this loop, and no client or peer waits for the broker yet.
+            asio::thread_pool watcher{1};
+            asio::signal_set meanwhile{watcher};
+            add_stop_signals(meanwhile);
+            meanwhile.async_wait([this](error_code is_over, int) {
+                if (!is_over) {
+                    log_.say("stopped while it read its log");
+                    std::_Exit(exit_clean);
+                }
+            });
             return server::start_server(config,
                                         {disk_, disk_.queue(), network_, log_, instant_now});
         }();
@@ -77,7 +101,7 @@ public:
         }
         auto const until = std::chrono::steady_clock::now() + farewell;
         while (network_.unsent() > 0 && std::chrono::steady_clock::now() < until) {
-            network_.wait(10_ms, signals_.descriptor());
+            network_.wait(10_ms);
         }
         if (node().state() == NodeState::closed) {
             while (disk_.queue().pending() > 0) {
@@ -101,7 +125,9 @@ private:
         Time trim_at;
         while (!node().over()) {
             maybe_trim_heap(trim_at);
-            take_signal();
+            if (std::exchange(has_signal_, false)) {
+                step(StopRequested{});
+            }
             bool const busy = handle_pending();
             if (!admits_clients && server_->admits_clients()) {
                 admits_clients = true;
@@ -114,21 +140,20 @@ private:
             if (watch_ != nullptr) {
                 watch_->show(node().probes(), admits_clients);
             }
-            network_.wait(busy ? Duration{} : time_left(), signals_.descriptor());
+            network_.wait(busy ? Duration{} : time_left());
         }
         return true;
     }
 
-    void take_signal() {
-        int const signal = signals_.take();
-        if (signal == 0) {
-            return;
-        }
-        // A closing terminal sends SIGHUP twice, and systemd sends it along with SIGTERM.
-        if (signal != SIGHUP && std::exchange(was_asked_to_stop_, true)) {
-            std::_Exit(exit_of_signals + signal);
-        }
-        step(StopRequested{});
+    void await_signal() {
+        signals_.async_wait([this](error_code, int signal) {
+            // A closing terminal sends SIGHUP twice, and systemd sends it along with SIGTERM.
+            if (signal != SIGHUP && std::exchange(was_asked_to_stop_, true)) {
+                std::_Exit(exit_of_signals + signal);
+            }
+            has_signal_ = true;
+            await_signal();
+        });
     }
 
     void explain_refused_call() {
@@ -217,7 +242,7 @@ private:
     }
 
     Log& log_;
-    const StopSignals& signals_;
+    asio::signal_set signals_;
     PosixDisk& disk_;
     SocketNetwork& network_;
     const std::vector<Address>& peers_;
@@ -225,6 +250,7 @@ private:
     Descriptors descriptors_;
     std::uint64_t files_ = 0;  // for which descriptors are reserved
     std::unique_ptr<server::Server> server_;
+    bool has_signal_ = false;
     bool was_asked_to_stop_ = false;  // by another signal than SIGHUP
     std::vector<BrokerId> not_found_;
     Time next_shortage_report_;

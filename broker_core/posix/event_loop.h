@@ -1,9 +1,9 @@
 // The event loop of a broker process: connects sockets, files and signals to one server.
 #pragma once
 
+#include "broker_core/env/log.h"
 #include "broker_core/posix/posix_disk.h"
 #include "broker_core/posix/socket_network.h"
-#include "broker_core/posix/stop_signals.h"
 #include "broker_core/posix/watch_file.h"
 #include "broker_core/server/config.h"
 
@@ -19,7 +19,6 @@ inline constexpr int exit_machine = 75;  // EX_TEMPFAIL of sysexits.h
 struct Devices {
     PosixDisk& disk;
     SocketNetwork& network;
-    const StopSignals& signals;
     Log& log;
     const std::vector<Address>& peers;  // where the brokers reach each other, by id - 1
     WatchFile* watch;                   // nullptr: none

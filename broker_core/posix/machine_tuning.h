@@ -3,12 +3,18 @@
 
 #include "broker_core/base/tuning.h"
 
+#include <cstddef>
 #include <cstdint>
 
 namespace broker::posix {
 
 struct DaemonConfig;
-struct NetworkMemory;
+
+struct NetworkMemory {
+    std::size_t connections_bytes = 30 << 20;
+    /// A datagram up to this size takes nothing of them, so that clients cannot delay brokers.
+    std::size_t datagram_bytes = 2 << 20;
+};
 
 /// Partitions that were formed with a replica on this broker; at least 1.
 std::uint64_t partitions_formed(const DaemonConfig& config);

@@ -8,10 +8,10 @@
 // never retried here: the kernel may have dropped the pages (Rebello et al., ATC'20).
 #pragma once
 
+#include "broker_core/env/disk_queue.h"
 #include "broker_core/posix/open_files.h"
 #include "broker_core/posix/posix_directory.h"
 #include "broker_core/server/space_reserve.h"
-#include "sim/contract/disk_queue.h"
 
 #include <deque>
 #include <string>

@@ -1,8 +1,8 @@
 // PosixDirectory: the names in a data directory, and reads of its files. All calls block.
 #pragma once
 
+#include "broker_core/env/disk.h"
 #include "broker_core/posix/disk_failures.h"
-#include "sim/contract/disk.h"
 
 #include <optional>
 #include <string>
@@ -10,10 +10,10 @@
 
 namespace broker::posix {
 
-/// Begins the names of files that are not complete. No valid name in contract/disk.h has it.
+/// Begins the names of files that are not complete. No valid name in env/disk.h has it.
 inline constexpr char private_prefix = '+';
 
-/// Whether this is a valid name in contract/disk.h: [a-z0-9.-]{1,64}, except "." and "..".
+/// Whether this is a valid name in env/disk.h: [a-z0-9.-]{1,64}, except "." and "..".
 [[nodiscard]] bool is_name(std::string_view name);
 
 class PosixDirectory {

@@ -1,20 +1,20 @@
-// PosixDisk: implements contract/disk.h for one directory of real files, with blocking system
+// PosixDisk: implements env/disk.h for one directory of real files, with blocking system
 // calls.
 //
-// A new file is created under a private name ("+1", which is no valid name in contract/disk.h) and
+// A new file is created under a private name ("+1", which is no valid name in env/disk.h) and
 // renamed when its create completes. Opening the final name with O_TRUNC would discard the content
 // of a replaced file before the new name is durable; unlinking it first would leave a moment
-// without either file. contract/disk.h permits neither. Files that a crash leaves under private
+// without either file. env/disk.h permits neither. Files that a crash leaves under private
 // names are removed when the directory is opened again.
 #pragma once
 
+#include "broker_core/env/disk.h"
 #include "broker_core/posix/open_files.h"
 #include "broker_core/posix/operation_queue.h"
 #include "broker_core/posix/posix_directory.h"
 #include "broker_core/posix/posix_page_file.h"
 #include "broker_core/posix/posix_reserve_file.h"
 #include "broker_core/server/space_reserve.h"
-#include "sim/contract/disk.h"
 
 #include <memory>
 #include <string>

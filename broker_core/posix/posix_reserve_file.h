@@ -1,7 +1,7 @@
 // PosixReserveFile: implements contract/reserve_file.h with the file "reserve" of a data directory.
 #pragma once
 
-#include "sim/contract/reserve_file.h"
+#include "broker_core/env/reserve_file.h"
 
 namespace broker::posix {
 

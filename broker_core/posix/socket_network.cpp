@@ -6,11 +6,8 @@
 
 #include <algorithm>
 #include <array>
-#include <cerrno>
-#include <netinet/in.h>
+#include <boost/asio/executor_work_guard.hpp>
 #include <netinet/tcp.h>
-#include <poll.h>
-#include <unistd.h>
 #include <utility>
 
 namespace broker::posix {
@@ -41,15 +38,25 @@ constexpr int keepalive_idle_s = 60;
 constexpr int keepalive_interval_s = 10;
 constexpr int keepalive_probes = 6;
 
-void set_option(int socket, int level, int name, int value) {
-    ::setsockopt(socket, level, name, &value, sizeof value);
+void set_option(Stream& stream, int level, int name, int value) {
+    ::setsockopt(stream.socket.native_handle(), level, name, &value, sizeof value);
 }
 
-void enable_keepalive(int socket) {
-    set_option(socket, SOL_SOCKET, SO_KEEPALIVE, 1);
-    set_option(socket, IPPROTO_TCP, TCP_KEEPIDLE, keepalive_idle_s);
-    set_option(socket, IPPROTO_TCP, TCP_KEEPINTVL, keepalive_interval_s);
-    set_option(socket, IPPROTO_TCP, TCP_KEEPCNT, keepalive_probes);
+void enable_keepalive(Stream& stream) {
+    set_option(stream, SOL_SOCKET, SO_KEEPALIVE, 1);
+    set_option(stream, IPPROTO_TCP, TCP_KEEPIDLE, keepalive_idle_s);
+    set_option(stream, IPPROTO_TCP, TCP_KEEPINTVL, keepalive_interval_s);
+    set_option(stream, IPPROTO_TCP, TCP_KEEPCNT, keepalive_probes);
+}
+
+/// Empty if the other end has already gone.
+std::string remote_host(const Stream& stream) {
+    error_code gone;
+    asio::ip::address host = stream.socket.remote_endpoint(gone).address();
+    if (host.is_v6() && host.to_v6().is_v4_mapped()) {
+        host = asio::ip::make_address_v4(asio::ip::v4_mapped, host.to_v6());
+    }
+    return gone ? "" : host.to_string();
 }
 
 void append_datagram(Stream& stream, ByteSpan datagram) {
@@ -68,7 +75,7 @@ SocketNetwork::SocketNetwork(BrokerId self, const std::vector<Address>& brokers,
                              NetworkMemory memory)
     : self_{self}, memory_{memory.connections_bytes}, datagram_bytes_{memory.datagram_bytes} {
     for (const Address& broker : brokers) {
-        links_.emplace_back(broker);
+        links_.push_back({broker, {tcp::socket{context_}}});
         if (links_.size() != self.value()) {
             links_.back().down_since = Clock::now();
         }
@@ -82,11 +89,8 @@ Result<std::unique_ptr<SocketNetwork>> SocketNetwork::open(BrokerId self,
     CHECK(self.value() >= 1);
     CHECK(self.value() <= brokers.size());
     std::unique_ptr<SocketNetwork> network{new SocketNetwork{self, brokers, memory}};
-    if (network->poller_.descriptor() < 0) {
-        return fail(ErrorCode::io_error, "network: no descriptor for epoll");
-    }
     auto const claim = [&network](Port port, const Address& address) -> Result<void> {
-        Result<Listener> listener = Listener::bind(address);
+        Result<tcp::acceptor> listener = bind_port(network->context_, address);
         if (!listener) {
             return std::unexpected{listener.error()};
         }
@@ -108,21 +112,19 @@ SocketNetwork::~SocketNetwork() {
     for (auto& [id, connection] : connections_) {
         connection.stream.close();
     }
-    for (Link& link : links_) {
-        link.stream.close();
-    }
 }
 
 Result<void> SocketNetwork::admit(Admits whom) {
     admits_ = whom;
     for (OpenPort& open : ports_) {
         if (whom == Admits::none) {
-            open.listener.close();
-        } else if (open.listener.descriptor() < 0 &&
-                   (whom == Admits::everyone || open.port != Port::clients)) {
-            if (Result<void> const listens = open.listener.listen(); !listens) {
+            open.acceptor = tcp::acceptor{context_};
+            open.listens = false;
+        } else if (whom == Admits::everyone || open.port != Port::clients) {
+            if (Result<void> const listens = listen_on(open.acceptor); !listens) {
                 return listens;
             }
+            open.listens = true;
         }
     }
     return {};
@@ -134,21 +136,22 @@ void SocketNetwork::limit_connections(std::size_t most) {
     for (auto& [id, connection] : connections_) {
         bool const is_client =
             connection.port != Port::brokers && connection.reader.peer() == BrokerId{};
-        if (is_client && connection.stream.descriptor >= 0 && ++clients > most) {
+        if (is_client && connection.stream.socket.is_open() && ++clients > most) {
             abort(id);
         }
     }
 }
 
 bool SocketNetwork::on_loopback() const {
-    return std::all_of(ports_.begin(), ports_.end(),
-                       [](const OpenPort& open) { return open.listener.on_loopback(); });
+    return std::all_of(ports_.begin(), ports_.end(), [](const OpenPort& open) {
+        return open.acceptor.local_endpoint().address().is_loopback();
+    });
 }
 
 std::vector<BrokerId> SocketNetwork::not_found() const {
     std::vector<BrokerId> brokers;
     for (std::uint32_t i = 0; i < links_.size(); ++i) {
-        if (links_[i].host.failed()) {
+        if (links_[i].is_not_found) {
             brokers.emplace_back(i + 1);
         }
     }
@@ -157,11 +160,8 @@ std::vector<BrokerId> SocketNetwork::not_found() const {
 
 void SocketNetwork::send(BrokerId to, Bytes datagram) {
     Link& link = links_[to.value() - 1];
-    if (link.stream.descriptor < 0) {
-        connect(link);
-    }
-    bool const full = link.stream.unsent() + datagram.size() > link_bytes_max;
-    if (link.stream.descriptor < 0 || full) {
+    connect(link);
+    if (!link.stream.socket.is_open() || link.stream.unsent() + datagram.size() > link_bytes_max) {
         return;
     }
     append_datagram(link.stream, datagram);
@@ -172,31 +172,42 @@ bool SocketNetwork::is_unreachable(BrokerId peer) const {
     return since && Clock::now() >= *since + unreachable_after;
 }
 
-void SocketNetwork::connect(Link& link) {
-    if (Clock::now() < link.not_before) {
+void SocketNetwork::look_up(Link& link) {
+    error_code is_name;
+    asio::ip::address const numeric = asio::ip::make_address(link.host.host, is_name);
+    if (!is_name) {
+        link.untried = {{numeric, static_cast<std::uint16_t>(link.host.port)}};
         return;
     }
-    const SocketAddress* const address = link.host.find();
-    if (address == nullptr) {
+    link.is_looking = true;
+    resolver_.async_resolve(link.host.host, std::to_string(link.host.port),
+                            [&link](error_code error, const tcp::resolver::results_type& found) {
+                                link.is_looking = false;
+                                link.is_not_found = error.failed();
+                                link.not_before =
+                                    error ? Clock::now() + reconnect_after : Clock::time_point{};
+                                link.untried.assign(found.begin(), found.end());
+                            });
+}
+
+void SocketNetwork::connect(Link& link) {
+    if (link.stream.socket.is_open() || link.is_looking || Clock::now() < link.not_before) {
+        return;
+    }
+    if (link.untried.empty()) {
+        look_up(link);
+    }
+    if (link.is_looking) {
         return;
     }
     link.not_before = Clock::now() + reconnect_after;
-    int const descriptor =
-        ::socket(address->storage.ss_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
-    if (descriptor < 0) {
-        link.host.forget();  // the machine may lack IPv6
-        return;
+    link.tried = link.untried.front();
+    link.untried.erase(link.untried.begin());
+    if (!link.stream.connect(link.tried)) {
+        return;  // the machine may lack IPv6
     }
-    if (::connect(descriptor, address->generic(), address->size_bytes) != 0 &&
-        errno != EINPROGRESS) {
-        ::close(descriptor);
-        link.host.forget();
-        return;
-    }
-    set_option(descriptor, IPPROTO_TCP, TCP_NODELAY, 1);
-    set_option(descriptor, IPPROTO_TCP, TCP_USER_TIMEOUT, static_cast<int>(link_timeout.count()));
-    enable_keepalive(descriptor);
-    link.stream.descriptor = descriptor;
+    set_option(link.stream, IPPROTO_TCP, TCP_USER_TIMEOUT, static_cast<int>(link_timeout.count()));
+    enable_keepalive(link.stream);
     append_be(link.stream.out, greeting);
     append_be(link.stream.out, self_.value());
     if (introduction_) {
@@ -207,23 +218,33 @@ void SocketNetwork::connect(Link& link) {
     }
 }
 
-void SocketNetwork::Link::drop() {
-    down_since = down_since.value_or(Clock::now());
-    stream.close();
-    host.forget();
-    not_before = Clock::now() + reconnect_after;
-}
-
 void SocketNetwork::Link::send() {
-    if (stream.descriptor < 0) {
-        return;
-    }
     std::size_t const unsent = stream.unsent();
     if (stream.ended || !stream.flush()) {
-        drop();
+        down_since = down_since.value_or(Clock::now());
+        stream.close();
+        not_before = Clock::now() + reconnect_after;
     } else if (down_since && stream.unsent() < unsent) {
         down_since.reset();
-        host.confirm();
+        untried = {tried};  // it is the first to try after a break
+    }
+}
+
+void SocketNetwork::serve_links() {
+    for (Link& link : links_) {
+        if (link.down_since) {
+            connect(link);  // two followers may have nothing to send to each other
+        }
+        link.send();
+        Stream& stream = link.stream;
+        // Peers send nothing on a link, but may close it.
+        await(stream.socket, tcp::socket::wait_read, stream.awaits_input, [&stream] {
+            std::array<std::byte, short_request_bytes> dropped{};
+            stream.receive(dropped);
+        });
+        if (stream.has_output()) {
+            await(stream.socket, tcp::socket::wait_write, stream.awaits_room, [] {});
+        }
     }
 }
 
@@ -311,10 +332,7 @@ void SocketNetwork::count(ConnectionId id, Connection& connection) {
 }
 
 void SocketNetwork::abort(ConnectionId id) {
-    Connection& connection = connections_.at(id);
-    linger const reset{1, 0};  // the kernel would keep the unsent bytes for minutes
-    ::setsockopt(connection.stream.descriptor, SOL_SOCKET, SO_LINGER, &reset, sizeof reset);
-    connection.stream.close();
+    connections_.at(id).stream.abort();
     close(id);
     changed_.insert(id);
     memory_.forget(id);
@@ -358,10 +376,19 @@ void SocketNetwork::send_out() {
             memory_.forget(id);
             continue;
         }
-        if (!poller_.watch(stream.descriptor, id.value(), connection.interest,
-                           {connection.accepts_input() && !stream.ended, stream.has_output()})) {
-            abort(id);
-            continue;
+        if (connection.accepts_input() && !stream.ended) {
+            await(
+                stream.socket, tcp::socket::wait_read, stream.awaits_input,
+                [this, id, &connection] {
+                    FrameReader& reader = connection.reader;
+                    reader.allow(reader.peer() == BrokerId{} ? client_turn_bytes : peer_turn_bytes);
+                    ready_.insert(id);
+                    changed_.insert(id);
+                });
+        }
+        if (stream.has_output()) {
+            await(stream.socket, tcp::socket::wait_write, stream.awaits_room,
+                  [this, id] { changed_.insert(id); });
         }
         if (stream.ended && connection.accepts_input()) {
             ready_.insert(id);  // next() reports it to the node
@@ -371,32 +398,27 @@ void SocketNetwork::send_out() {
     }
 }
 
-void SocketNetwork::wait(Duration patience, int wakes) {
+void SocketNetwork::wait(Duration patience) {
     send_out();
     if (!ready_.empty() || !aborted_.empty() || memory_.has_turn()) {
         patience = Duration{};
     } else if (memory_.has_waiters()) {
         patience = std::min(patience, stall_tick);
     }
-    std::vector<pollfd> asked;  // ppoll() ignores the descriptor -1
-    for (Link& link : links_) {
-        if (link.down_since && link.stream.descriptor < 0) {
-            connect(link);  // two followers may have nothing to send to each other
+    serve_links();
+    for (OpenPort& open : ports_) {
+        if (open.listens && Clock::now() >= accept_not_before_) {
+            await(open.acceptor, tcp::socket::wait_read, open.awaits_connection,
+                  [this] { has_new_connection_ = true; });
         }
-        // Peers send nothing on a link, but may close it.
-        short const events = link.stream.has_output() ? POLLIN | POLLOUT : POLLIN;
-        asked.push_back(pollfd{link.stream.descriptor, events, 0});
     }
-    asked.push_back(pollfd{poller_.descriptor(), POLLIN, 0});
-    asked.push_back(pollfd{wakes, POLLIN, 0});
-    bool const accepts = Clock::now() >= accept_not_before_;
-    for (const OpenPort& open : ports_) {
-        asked.push_back(pollfd{accepts ? open.listener.descriptor() : -1, POLLIN, 0});
-    }
-    std::int64_t const ns = patience.nanoseconds();
-    timespec const limit{ns / 1'000'000'000, ns % 1'000'000'000};
     Clock::time_point const rests = Clock::now();
-    bool const has_news = ::ppoll(asked.data(), asked.size(), &limit, nullptr) > 0;
+    auto const waits_without_sockets = asio::make_work_guard(context_);
+    context_.restart();
+    if (patience > Duration{}) {
+        context_.run_one_for(std::chrono::nanoseconds{patience.nanoseconds()});
+    }
+    context_.poll();
     // A client cannot move bytes while this process syncs, or is stopped.
     Duration const worked{std::chrono::nanoseconds{rests - woke_}.count()};
     woke_ = Clock::now();
@@ -410,57 +432,33 @@ void SocketNetwork::wait(Duration patience, int wakes) {
             abort(id);
         }
     }
-    if (!has_news) {
-        return;
-    }
-    for (std::size_t i = 0; i < links_.size(); ++i) {
-        if ((asked[i].revents & (POLLIN | POLLHUP | POLLERR)) != 0) {
-            std::array<std::byte, short_request_bytes> dropped{};
-            links_[i].stream.receive(dropped);
-        }
-        links_[i].send();
-    }
-    if (asked[links_.size()].revents != 0) {
-        for (const epoll_event& event : poller_.ready(connections_.size())) {
-            ConnectionId const id{event.data.u64};
-            changed_.insert(id);
-            Connection* const connection = find(id);
-            if (connection != nullptr && (event.events & (EPOLLIN | EPOLLHUP | EPOLLERR)) != 0) {
-                FrameReader& reader = connection->reader;
-                reader.allow(reader.peer() == BrokerId{} ? client_turn_bytes : peer_turn_bytes);
-                ready_.insert(id);
-            }
-        }
-        send_out();
-    }
-    if (accepts) {
+    if (std::exchange(has_new_connection_, false)) {
         accept_all();
     }
 }
 
 void SocketNetwork::accept_all() {
     short_of_descriptors_ = connections_.size() >= connections_max_;
-    for (const OpenPort& open : ports_) {
-        while (open.listener.descriptor() >= 0) {
+    for (OpenPort& open : ports_) {
+        while (open.listens) {
             // Only the greeting tells a broker from a client, so a few more are accepted.
             bool const is_full =
                 open.port != Port::brokers &&
                 connections_.size() >= connections_max_ + connections_of_broker * links_.size();
-            int const accepted = is_full ? -1 : open.listener.accept();
-            if (accepted >= 0) {
-                enable_keepalive(accepted);
+            error_code error = asio::error::no_descriptors;
+            if (Stream stream{tcp::socket{context_}};
+                !is_full && stream.accept(open.acceptor, error)) {
+                enable_keepalive(stream);
+                std::string host = remote_host(stream);
                 ConnectionId const id{++last_connection_};
-                Connection& connection = connections_[id];
-                connection.stream.descriptor = accepted;
-                connection.port = open.port;
-                connection.host = remote_host(accepted);
+                connections_.emplace(id, Connection{std::move(stream), open.port, std::move(host)});
                 changed_.insert(id);
-                count(id, connection);
+                count(id, connections_.at(id));
                 continue;
             }
-            if (is_full || (errno != EAGAIN && errno != EINTR && errno != ECONNABORTED)) {
-                // The connection stays in the queue, and poll() would report it again at once.
-                short_of_descriptors_ |= is_full || errno == EMFILE || errno == ENFILE;
+            if (error != asio::error::would_block && error != asio::error::connection_aborted) {
+                // The connection stays in the queue, and would be reported again at once.
+                short_of_descriptors_ |= error.value() == EMFILE || error.value() == ENFILE;
                 accept_not_before_ = Clock::now() + accept_after;
             }
             break;

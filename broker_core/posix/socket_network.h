@@ -1,4 +1,4 @@
-// SocketNetwork: implements contract/network.h on TCP, with one port for clients and peers, or one
+// SocketNetwork: implements env/network.h on TCP, with one port for clients and peers, or one
 // for each.
 //
 // A broker that connects first identifies itself, with bytes that cannot start a Kafka frame. So a
@@ -6,22 +6,19 @@
 // away although both use one port: they try another broker at once, instead of waiting here. Each
 // pair of brokers uses one connection per direction. It is opened at the start, and reopened
 // after a pause when it broke or the peer acknowledged nothing for seconds; datagrams in it are
-// then lost, as contract/network.h permits.
+// then lost, as env/network.h permits.
 //
 // All work happens in wait(), which sends bytes and looks for new ones, and next(), which receives
 // them as frames. So the owner of the event loop decides where it blocks, and no call from a node
 // does. ConnectionMemory decides who has to wait for memory, and who loses its connection.
 #pragma once
 
-#include "broker_core/broker/node.h"
 #include "broker_core/env/event.h"
+#include "broker_core/env/network.h"
 #include "broker_core/posix/connection_memory.h"
+#include "broker_core/posix/daemon.h"
 #include "broker_core/posix/frame_reader.h"
-#include "broker_core/posix/host_lookup.h"
-#include "broker_core/posix/listener.h"
-#include "broker_core/posix/poller.h"
 #include "broker_core/posix/stream.h"
-#include "sim/contract/network.h"
 
 #include <chrono>
 #include <functional>
@@ -32,18 +29,6 @@
 #include <vector>
 
 namespace broker::posix {
-
-/// Where a broker accepts connections.
-struct ListenAddresses {
-    std::optional<Address> listen;   // missing: its address in the list of brokers
-    std::optional<Address> brokers;  // of other brokers only; missing: the same port
-};
-
-struct NetworkMemory {
-    std::size_t connections_bytes = 30 << 20;
-    /// A datagram up to this size takes nothing of them, so that clients cannot delay brokers.
-    std::size_t datagram_bytes = 2 << 20;
-};
 
 /// Whose new connections are accepted.
 enum class Admits : std::uint8_t { none, brokers, everyone };
@@ -70,8 +55,9 @@ public:
     [[nodiscard]] bool is_unreachable(BrokerId peer) const override;
 
     /// Sends as much as the sockets accept without blocking. If they are idle, waits for data, for
-    /// the descriptor `wakes` to become readable, or for at most `patience`.
-    void wait(Duration patience, int wakes);
+    /// another event of context(), or for about `patience`.
+    void wait(Duration patience);
+    [[nodiscard]] asio::io_context& context() { return context_; }
     /// Returns the next received frame, from each connection in turn. Its bytes stay valid until
     /// the next call. nullopt: call wait() again.
     std::optional<Event> next();
@@ -101,7 +87,6 @@ private:
     enum class Port : std::uint8_t { shared, clients, brokers };
     struct Connection {
         Stream stream;
-        Poller::Interest interest;
         Port port = Port::shared;
         std::string host;  // the address of the other end
         FrameReader reader;
@@ -115,27 +100,36 @@ private:
         /// Its requests wait until the client has read its responses, and while memory is short.
         [[nodiscard]] bool accepts_input() const;
     };
+    /// A name may be unknown when a broker starts, and may get another address with every start of
+    /// its machine. It may have several, of which the broker listens on one. So each connection
+    /// that fails moves on to the next address, and after the last one looks the name up again.
     struct Link {
-        explicit Link(const Address& address) : host{address} {}
-
-        HostLookup host;
+        Address host;
         Stream stream;
-        Clock::time_point not_before;                 // of the next attempt to connect
-        std::optional<Clock::time_point> down_since;  // until a connection is established
-        ConnectionId inbound;                         // that carried its last datagram
+        std::vector<tcp::endpoint> untried = {};
+        tcp::endpoint tried = {};
+        bool is_looking = false;
+        bool is_not_found = false;
+        Clock::time_point not_before = {};                 // of the next attempt to connect
+        std::optional<Clock::time_point> down_since = {};  // until a connection is established
+        ConnectionId inbound = {};                         // that carried its last datagram
 
-        void drop();
         void send();
     };
     struct OpenPort {
         Port port;
-        Listener listener;
+        tcp::acceptor acceptor;
+        bool listens = false;
+        bool awaits_connection = false;
     };
 
     SocketNetwork(BrokerId self, const std::vector<Address>& brokers, NetworkMemory memory);
 
     void accept_all();
     void connect(Link& link);
+    /// Takes seconds at times, so it runs in a thread of Asio.
+    void look_up(Link& link);
+    void serve_links();
     /// nullptr: it is closed, or closes.
     Connection* find(ConnectionId id);
     void flush(ConnectionId id, Connection& connection);
@@ -151,10 +145,13 @@ private:
     /// Resets the connection and frees its memory at once. next() tells the node.
     void abort(ConnectionId id);
 
+    asio::io_context context_{1};
+    tcp::resolver resolver_{context_};
     BrokerId self_;
     std::vector<OpenPort> ports_;
     Admits admits_ = Admits::none;
     Clock::time_point accept_not_before_;
+    bool has_new_connection_ = false;
     bool short_of_descriptors_ = false;
     std::uint64_t evictions_ = 0;
     std::size_t connections_max_ = UINT32_MAX;
@@ -164,7 +161,6 @@ private:
     // Connections that may have output or another interest since send_out().
     std::set<ConnectionId> changed_;
     std::vector<ConnectionId> aborted_;  // the node does not know it yet
-    Poller poller_;                      // of connections_
     ConnectionMemory memory_;
     std::size_t datagram_bytes_;
     Clock::time_point woke_ = Clock::now();  // from the last wait()

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "broker_core/base/bytes.h"
-#include "sim/contract/disk.h"
+#include "broker_core/env/disk.h"
 
 #include <cerrno>
 #include <cstdint>

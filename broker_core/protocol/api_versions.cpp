@@ -1,6 +1,8 @@
 // ApiVersions (key 18): the layouts of request and response, and the two possible responses.
 #include "broker_core/protocol/api_versions.h"
 
+#include "broker_core/protocol/codecs.h"
+
 namespace broker::protocol {
 
 template <class Codec>
@@ -63,17 +65,6 @@ ApiVersionsResponse unsupported_api_versions() {
     return response;
 }
 
-Result<ApiVersionsRequest> decode_api_versions_request(ByteSpan body, std::int16_t version) {
-    return decode_body<ApiVersionsRequest>(body, version, "protocol: api versions request");
-}
-Result<ApiVersionsResponse> decode_api_versions_response(ByteSpan body, std::int16_t version) {
-    return decode_body<ApiVersionsResponse>(body, version, "protocol: api versions response");
-}
-void encode(Bytes& target, const ApiVersionsRequest& request, std::int16_t version) {
-    encode_body(target, request, version);
-}
-void encode(Bytes& target, const ApiVersionsResponse& response, std::int16_t version) {
-    encode_body(target, response, version);
-}
+INSTANTIATE_CODECS(ApiVersions);
 
 }  // namespace broker::protocol

@@ -46,12 +46,4 @@ struct ApiVersionsResponse {
 /// that the client can retry. Encode it as version 0, which every client can read (KIP-511).
 [[nodiscard]] ApiVersionsResponse unsupported_api_versions();
 
-/// Bodies without frame and header; see decode_body and encode_body for errors and requirements.
-[[nodiscard]] Result<ApiVersionsRequest> decode_api_versions_request(ByteSpan body,
-                                                                     std::int16_t version);
-[[nodiscard]] Result<ApiVersionsResponse> decode_api_versions_response(ByteSpan body,
-                                                                       std::int16_t version);
-void encode(Bytes& target, const ApiVersionsRequest& request, std::int16_t version);
-void encode(Bytes& target, const ApiVersionsResponse& response, std::int16_t version);
-
 }  // namespace broker::protocol

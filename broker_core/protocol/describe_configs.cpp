@@ -1,6 +1,8 @@
 // DescribeConfigs (key 32): the layouts of request and response.
 #include "broker_core/protocol/describe_configs.h"
 
+#include "broker_core/protocol/codecs.h"
+
 namespace broker::protocol {
 
 template <class Codec>
@@ -46,20 +48,6 @@ static void layout(Codec& codec, typename Codec::template Ref<DescribeConfigsRes
     });
 }
 
-Result<DescribeConfigsRequest> decode_describe_configs_request(ByteSpan body,
-                                                               std::int16_t version) {
-    return decode_body<DescribeConfigsRequest>(body, version, "protocol: describe configs request");
-}
-Result<DescribeConfigsResponse> decode_describe_configs_response(ByteSpan body,
-                                                                 std::int16_t version) {
-    return decode_body<DescribeConfigsResponse>(body, version,
-                                                "protocol: describe configs response");
-}
-void encode(Bytes& target, const DescribeConfigsRequest& request, std::int16_t version) {
-    encode_body(target, request, version);
-}
-void encode(Bytes& target, const DescribeConfigsResponse& response, std::int16_t version) {
-    encode_body(target, response, version);
-}
+INSTANTIATE_CODECS(DescribeConfigs);
 
 }  // namespace broker::protocol

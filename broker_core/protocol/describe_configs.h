@@ -80,12 +80,4 @@ struct DescribeConfigsResponse {
                            const DescribeConfigsResponse&) = default;
 };
 
-/// Bodies without frame and header; see decode_body and encode_body for errors and requirements.
-[[nodiscard]] Result<DescribeConfigsRequest> decode_describe_configs_request(ByteSpan body,
-                                                                             std::int16_t version);
-[[nodiscard]] Result<DescribeConfigsResponse> decode_describe_configs_response(
-    ByteSpan body, std::int16_t version);
-void encode(Bytes& target, const DescribeConfigsRequest& request, std::int16_t version);
-void encode(Bytes& target, const DescribeConfigsResponse& response, std::int16_t version);
-
 }  // namespace broker::protocol

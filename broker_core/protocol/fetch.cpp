@@ -1,6 +1,8 @@
 // Fetch (key 1): the layouts of request and response.
 #include "broker_core/protocol/fetch.h"
 
+#include "broker_core/protocol/codecs.h"
+
 namespace broker::protocol {
 
 template <class Codec>
@@ -61,17 +63,6 @@ static void layout(Codec& codec, typename Codec::template Ref<FetchResponse> res
     });
 }
 
-[[gnu::flatten]] Result<FetchRequest> decode_fetch_request(ByteSpan body, std::int16_t version) {
-    return decode_body<FetchRequest>(body, version, "protocol: fetch request");
-}
-[[gnu::flatten]] Result<FetchResponse> decode_fetch_response(ByteSpan body, std::int16_t version) {
-    return decode_body<FetchResponse>(body, version, "protocol: fetch response");
-}
-[[gnu::flatten]] void encode(Bytes& target, const FetchRequest& request, std::int16_t version) {
-    encode_body(target, request, version);
-}
-[[gnu::flatten]] void encode(Bytes& target, const FetchResponse& response, std::int16_t version) {
-    encode_body(target, response, version);
-}
+INSTANTIATE_CODECS(Fetch);
 
 }  // namespace broker::protocol

@@ -89,10 +89,4 @@ struct FetchResponse {
     friend bool operator==(const FetchResponse&, const FetchResponse&) = default;
 };
 
-/// Bodies without frame and header; see decode_body and encode_body for errors and requirements.
-[[nodiscard]] Result<FetchRequest> decode_fetch_request(ByteSpan body, std::int16_t version);
-[[nodiscard]] Result<FetchResponse> decode_fetch_response(ByteSpan body, std::int16_t version);
-void encode(Bytes& target, const FetchRequest& request, std::int16_t version);
-void encode(Bytes& target, const FetchResponse& response, std::int16_t version);
-
 }  // namespace broker::protocol

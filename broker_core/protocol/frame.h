@@ -13,7 +13,7 @@
 
 #include "broker_core/base/bytes.h"
 #include "broker_core/base/result.h"
-#include "broker_core/protocol/api_table.h"
+#include "broker_core/protocol/wire.h"
 
 #include <cstddef>
 #include <cstdint>

@@ -2,6 +2,8 @@
 // responses.
 #include "broker_core/protocol/group_admin.h"
 
+#include "broker_core/protocol/codecs.h"
+
 namespace broker::protocol {
 
 template <class Codec>
@@ -98,57 +100,9 @@ static void layout(Codec& codec, typename Codec::template Ref<DeleteGroupsRespon
     });
 }
 
-Result<FindCoordinatorRequest> decode_find_coordinator_request(ByteSpan body,
-                                                               std::int16_t version) {
-    return decode_body<FindCoordinatorRequest>(body, version, "protocol: find coordinator request");
-}
-Result<FindCoordinatorResponse> decode_find_coordinator_response(ByteSpan body,
-                                                                 std::int16_t version) {
-    return decode_body<FindCoordinatorResponse>(body, version,
-                                                "protocol: find coordinator response");
-}
-void encode(Bytes& target, const FindCoordinatorRequest& request, std::int16_t version) {
-    encode_body(target, request, version);
-}
-void encode(Bytes& target, const FindCoordinatorResponse& response, std::int16_t version) {
-    encode_body(target, response, version);
-}
-Result<DescribeGroupsRequest> decode_describe_groups_request(ByteSpan body, std::int16_t version) {
-    return decode_body<DescribeGroupsRequest>(body, version, "protocol: describe groups request");
-}
-Result<DescribeGroupsResponse> decode_describe_groups_response(ByteSpan body,
-                                                               std::int16_t version) {
-    return decode_body<DescribeGroupsResponse>(body, version, "protocol: describe groups response");
-}
-void encode(Bytes& target, const DescribeGroupsRequest& request, std::int16_t version) {
-    encode_body(target, request, version);
-}
-void encode(Bytes& target, const DescribeGroupsResponse& response, std::int16_t version) {
-    encode_body(target, response, version);
-}
-Result<ListGroupsRequest> decode_list_groups_request(ByteSpan body, std::int16_t version) {
-    return decode_body<ListGroupsRequest>(body, version, "protocol: list groups request");
-}
-Result<ListGroupsResponse> decode_list_groups_response(ByteSpan body, std::int16_t version) {
-    return decode_body<ListGroupsResponse>(body, version, "protocol: list groups response");
-}
-void encode(Bytes& target, const ListGroupsRequest& request, std::int16_t version) {
-    encode_body(target, request, version);
-}
-void encode(Bytes& target, const ListGroupsResponse& response, std::int16_t version) {
-    encode_body(target, response, version);
-}
-Result<DeleteGroupsRequest> decode_delete_groups_request(ByteSpan body, std::int16_t version) {
-    return decode_body<DeleteGroupsRequest>(body, version, "protocol: delete groups request");
-}
-Result<DeleteGroupsResponse> decode_delete_groups_response(ByteSpan body, std::int16_t version) {
-    return decode_body<DeleteGroupsResponse>(body, version, "protocol: delete groups response");
-}
-void encode(Bytes& target, const DeleteGroupsRequest& request, std::int16_t version) {
-    encode_body(target, request, version);
-}
-void encode(Bytes& target, const DeleteGroupsResponse& response, std::int16_t version) {
-    encode_body(target, response, version);
-}
+INSTANTIATE_CODECS(FindCoordinator);
+INSTANTIATE_CODECS(DescribeGroups);
+INSTANTIATE_CODECS(ListGroups);
+INSTANTIATE_CODECS(DeleteGroups);
 
 }  // namespace broker::protocol

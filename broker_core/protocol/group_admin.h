@@ -134,30 +134,4 @@ struct DeleteGroupsResponse {
     friend bool operator==(const DeleteGroupsResponse&, const DeleteGroupsResponse&) = default;
 };
 
-/// Bodies without frame and header; see decode_body and encode_body for errors and requirements.
-[[nodiscard]] Result<FindCoordinatorRequest> decode_find_coordinator_request(ByteSpan body,
-                                                                             std::int16_t version);
-[[nodiscard]] Result<FindCoordinatorResponse> decode_find_coordinator_response(
-    ByteSpan body, std::int16_t version);
-[[nodiscard]] Result<DescribeGroupsRequest> decode_describe_groups_request(ByteSpan body,
-                                                                           std::int16_t version);
-[[nodiscard]] Result<DescribeGroupsResponse> decode_describe_groups_response(ByteSpan body,
-                                                                             std::int16_t version);
-[[nodiscard]] Result<ListGroupsRequest> decode_list_groups_request(ByteSpan body,
-                                                                   std::int16_t version);
-[[nodiscard]] Result<ListGroupsResponse> decode_list_groups_response(ByteSpan body,
-                                                                     std::int16_t version);
-[[nodiscard]] Result<DeleteGroupsRequest> decode_delete_groups_request(ByteSpan body,
-                                                                       std::int16_t version);
-[[nodiscard]] Result<DeleteGroupsResponse> decode_delete_groups_response(ByteSpan body,
-                                                                         std::int16_t version);
-void encode(Bytes& target, const FindCoordinatorRequest& request, std::int16_t version);
-void encode(Bytes& target, const FindCoordinatorResponse& response, std::int16_t version);
-void encode(Bytes& target, const DescribeGroupsRequest& request, std::int16_t version);
-void encode(Bytes& target, const DescribeGroupsResponse& response, std::int16_t version);
-void encode(Bytes& target, const ListGroupsRequest& request, std::int16_t version);
-void encode(Bytes& target, const ListGroupsResponse& response, std::int16_t version);
-void encode(Bytes& target, const DeleteGroupsRequest& request, std::int16_t version);
-void encode(Bytes& target, const DeleteGroupsResponse& response, std::int16_t version);
-
 }  // namespace broker::protocol

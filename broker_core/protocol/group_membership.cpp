@@ -1,6 +1,8 @@
 // JoinGroup, SyncGroup, Heartbeat and LeaveGroup: the layouts of requests and responses.
 #include "broker_core/protocol/group_membership.h"
 
+#include "broker_core/protocol/codecs.h"
+
 namespace broker::protocol {
 
 template <class Codec>
@@ -117,53 +119,9 @@ static void layout(Codec& codec, typename Codec::template Ref<LeaveGroupResponse
     }
 }
 
-Result<JoinGroupRequest> decode_join_group_request(ByteSpan body, std::int16_t version) {
-    return decode_body<JoinGroupRequest>(body, version, "protocol: join group request");
-}
-Result<JoinGroupResponse> decode_join_group_response(ByteSpan body, std::int16_t version) {
-    return decode_body<JoinGroupResponse>(body, version, "protocol: join group response");
-}
-void encode(Bytes& target, const JoinGroupRequest& request, std::int16_t version) {
-    encode_body(target, request, version);
-}
-void encode(Bytes& target, const JoinGroupResponse& response, std::int16_t version) {
-    encode_body(target, response, version);
-}
-Result<SyncGroupRequest> decode_sync_group_request(ByteSpan body, std::int16_t version) {
-    return decode_body<SyncGroupRequest>(body, version, "protocol: sync group request");
-}
-Result<SyncGroupResponse> decode_sync_group_response(ByteSpan body, std::int16_t version) {
-    return decode_body<SyncGroupResponse>(body, version, "protocol: sync group response");
-}
-void encode(Bytes& target, const SyncGroupRequest& request, std::int16_t version) {
-    encode_body(target, request, version);
-}
-void encode(Bytes& target, const SyncGroupResponse& response, std::int16_t version) {
-    encode_body(target, response, version);
-}
-Result<HeartbeatRequest> decode_heartbeat_request(ByteSpan body, std::int16_t version) {
-    return decode_body<HeartbeatRequest>(body, version, "protocol: heartbeat request");
-}
-Result<HeartbeatResponse> decode_heartbeat_response(ByteSpan body, std::int16_t version) {
-    return decode_body<HeartbeatResponse>(body, version, "protocol: heartbeat response");
-}
-void encode(Bytes& target, const HeartbeatRequest& request, std::int16_t version) {
-    encode_body(target, request, version);
-}
-void encode(Bytes& target, const HeartbeatResponse& response, std::int16_t version) {
-    encode_body(target, response, version);
-}
-Result<LeaveGroupRequest> decode_leave_group_request(ByteSpan body, std::int16_t version) {
-    return decode_body<LeaveGroupRequest>(body, version, "protocol: leave group request");
-}
-Result<LeaveGroupResponse> decode_leave_group_response(ByteSpan body, std::int16_t version) {
-    return decode_body<LeaveGroupResponse>(body, version, "protocol: leave group response");
-}
-void encode(Bytes& target, const LeaveGroupRequest& request, std::int16_t version) {
-    encode_body(target, request, version);
-}
-void encode(Bytes& target, const LeaveGroupResponse& response, std::int16_t version) {
-    encode_body(target, response, version);
-}
+INSTANTIATE_CODECS(JoinGroup);
+INSTANTIATE_CODECS(SyncGroup);
+INSTANTIATE_CODECS(Heartbeat);
+INSTANTIATE_CODECS(LeaveGroup);
 
 }  // namespace broker::protocol

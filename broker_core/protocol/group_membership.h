@@ -152,30 +152,4 @@ struct LeaveGroupResponse {
     friend bool operator==(const LeaveGroupResponse&, const LeaveGroupResponse&) = default;
 };
 
-/// Bodies without frame and header; see decode_body and encode_body for errors and requirements.
-[[nodiscard]] Result<JoinGroupRequest> decode_join_group_request(ByteSpan body,
-                                                                 std::int16_t version);
-[[nodiscard]] Result<JoinGroupResponse> decode_join_group_response(ByteSpan body,
-                                                                   std::int16_t version);
-[[nodiscard]] Result<SyncGroupRequest> decode_sync_group_request(ByteSpan body,
-                                                                 std::int16_t version);
-[[nodiscard]] Result<SyncGroupResponse> decode_sync_group_response(ByteSpan body,
-                                                                   std::int16_t version);
-[[nodiscard]] Result<HeartbeatRequest> decode_heartbeat_request(ByteSpan body,
-                                                                std::int16_t version);
-[[nodiscard]] Result<HeartbeatResponse> decode_heartbeat_response(ByteSpan body,
-                                                                  std::int16_t version);
-[[nodiscard]] Result<LeaveGroupRequest> decode_leave_group_request(ByteSpan body,
-                                                                   std::int16_t version);
-[[nodiscard]] Result<LeaveGroupResponse> decode_leave_group_response(ByteSpan body,
-                                                                     std::int16_t version);
-void encode(Bytes& target, const JoinGroupRequest& request, std::int16_t version);
-void encode(Bytes& target, const JoinGroupResponse& response, std::int16_t version);
-void encode(Bytes& target, const SyncGroupRequest& request, std::int16_t version);
-void encode(Bytes& target, const SyncGroupResponse& response, std::int16_t version);
-void encode(Bytes& target, const HeartbeatRequest& request, std::int16_t version);
-void encode(Bytes& target, const HeartbeatResponse& response, std::int16_t version);
-void encode(Bytes& target, const LeaveGroupRequest& request, std::int16_t version);
-void encode(Bytes& target, const LeaveGroupResponse& response, std::int16_t version);
-
 }  // namespace broker::protocol

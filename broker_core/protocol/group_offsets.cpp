@@ -1,6 +1,8 @@
 // OffsetCommit and OffsetFetch: the layouts of requests and responses.
 #include "broker_core/protocol/group_offsets.h"
 
+#include "broker_core/protocol/codecs.h"
+
 namespace broker::protocol {
 
 template <class Codec>
@@ -67,29 +69,7 @@ static void layout(Codec& codec, typename Codec::template Ref<OffsetFetchRespons
     }
 }
 
-Result<OffsetCommitRequest> decode_offset_commit_request(ByteSpan body, std::int16_t version) {
-    return decode_body<OffsetCommitRequest>(body, version, "protocol: offset commit request");
-}
-Result<OffsetCommitResponse> decode_offset_commit_response(ByteSpan body, std::int16_t version) {
-    return decode_body<OffsetCommitResponse>(body, version, "protocol: offset commit response");
-}
-void encode(Bytes& target, const OffsetCommitRequest& request, std::int16_t version) {
-    encode_body(target, request, version);
-}
-void encode(Bytes& target, const OffsetCommitResponse& response, std::int16_t version) {
-    encode_body(target, response, version);
-}
-Result<OffsetFetchRequest> decode_offset_fetch_request(ByteSpan body, std::int16_t version) {
-    return decode_body<OffsetFetchRequest>(body, version, "protocol: offset fetch request");
-}
-Result<OffsetFetchResponse> decode_offset_fetch_response(ByteSpan body, std::int16_t version) {
-    return decode_body<OffsetFetchResponse>(body, version, "protocol: offset fetch response");
-}
-void encode(Bytes& target, const OffsetFetchRequest& request, std::int16_t version) {
-    encode_body(target, request, version);
-}
-void encode(Bytes& target, const OffsetFetchResponse& response, std::int16_t version) {
-    encode_body(target, response, version);
-}
+INSTANTIATE_CODECS(OffsetCommit);
+INSTANTIATE_CODECS(OffsetFetch);
 
 }  // namespace broker::protocol

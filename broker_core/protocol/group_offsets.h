@@ -92,18 +92,4 @@ struct OffsetFetchResponse {
     friend bool operator==(const OffsetFetchResponse&, const OffsetFetchResponse&) = default;
 };
 
-/// Bodies without frame and header; see decode_body and encode_body for errors and requirements.
-[[nodiscard]] Result<OffsetCommitRequest> decode_offset_commit_request(ByteSpan body,
-                                                                       std::int16_t version);
-[[nodiscard]] Result<OffsetCommitResponse> decode_offset_commit_response(ByteSpan body,
-                                                                         std::int16_t version);
-[[nodiscard]] Result<OffsetFetchRequest> decode_offset_fetch_request(ByteSpan body,
-                                                                     std::int16_t version);
-[[nodiscard]] Result<OffsetFetchResponse> decode_offset_fetch_response(ByteSpan body,
-                                                                       std::int16_t version);
-void encode(Bytes& target, const OffsetCommitRequest& request, std::int16_t version);
-void encode(Bytes& target, const OffsetCommitResponse& response, std::int16_t version);
-void encode(Bytes& target, const OffsetFetchRequest& request, std::int16_t version);
-void encode(Bytes& target, const OffsetFetchResponse& response, std::int16_t version);
-
 }  // namespace broker::protocol

@@ -1,6 +1,8 @@
 // InitProducerId (key 22): the layouts of request and response.
 #include "broker_core/protocol/init_producer_id.h"
 
+#include "broker_core/protocol/codecs.h"
+
 namespace broker::protocol {
 
 template <class Codec>
@@ -19,19 +21,6 @@ static void layout(Codec& codec, typename Codec::template Ref<InitProducerIdResp
     codec.field(response.producer_epoch);
 }
 
-Result<InitProducerIdRequest> decode_init_producer_id_request(ByteSpan body, std::int16_t version) {
-    return decode_body<InitProducerIdRequest>(body, version, "protocol: init producer id request");
-}
-Result<InitProducerIdResponse> decode_init_producer_id_response(ByteSpan body,
-                                                                std::int16_t version) {
-    return decode_body<InitProducerIdResponse>(body, version,
-                                               "protocol: init producer id response");
-}
-void encode(Bytes& target, const InitProducerIdRequest& request, std::int16_t version) {
-    encode_body(target, request, version);
-}
-void encode(Bytes& target, const InitProducerIdResponse& response, std::int16_t version) {
-    encode_body(target, response, version);
-}
+INSTANTIATE_CODECS(InitProducerId);
 
 }  // namespace broker::protocol

@@ -34,12 +34,4 @@ struct InitProducerIdResponse {
     friend bool operator==(const InitProducerIdResponse&, const InitProducerIdResponse&) = default;
 };
 
-/// Bodies without frame and header; see decode_body and encode_body for errors and requirements.
-[[nodiscard]] Result<InitProducerIdRequest> decode_init_producer_id_request(ByteSpan body,
-                                                                            std::int16_t version);
-[[nodiscard]] Result<InitProducerIdResponse> decode_init_producer_id_response(ByteSpan body,
-                                                                              std::int16_t version);
-void encode(Bytes& target, const InitProducerIdRequest& request, std::int16_t version);
-void encode(Bytes& target, const InitProducerIdResponse& response, std::int16_t version);
-
 }  // namespace broker::protocol

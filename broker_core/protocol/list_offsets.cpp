@@ -1,6 +1,8 @@
 // ListOffsets (key 2): the layouts of request and response.
 #include "broker_core/protocol/list_offsets.h"
 
+#include "broker_core/protocol/codecs.h"
+
 namespace broker::protocol {
 
 template <class Codec>
@@ -36,21 +38,6 @@ static void layout(Codec& codec, typename Codec::template Ref<ListOffsetsRespons
     });
 }
 
-[[gnu::flatten]] Result<ListOffsetsRequest> decode_list_offsets_request(ByteSpan body,
-                                                                        std::int16_t version) {
-    return decode_body<ListOffsetsRequest>(body, version, "protocol: list offsets request");
-}
-[[gnu::flatten]] Result<ListOffsetsResponse> decode_list_offsets_response(ByteSpan body,
-                                                                          std::int16_t version) {
-    return decode_body<ListOffsetsResponse>(body, version, "protocol: list offsets response");
-}
-[[gnu::flatten]] void encode(Bytes& target, const ListOffsetsRequest& request,
-                             std::int16_t version) {
-    encode_body(target, request, version);
-}
-[[gnu::flatten]] void encode(Bytes& target, const ListOffsetsResponse& response,
-                             std::int16_t version) {
-    encode_body(target, response, version);
-}
+INSTANTIATE_CODECS(ListOffsets);
 
 }  // namespace broker::protocol

@@ -66,12 +66,4 @@ struct ListOffsetsResponse {
     friend bool operator==(const ListOffsetsResponse&, const ListOffsetsResponse&) = default;
 };
 
-/// Bodies without frame and header; see decode_body and encode_body for errors and requirements.
-[[nodiscard]] Result<ListOffsetsRequest> decode_list_offsets_request(ByteSpan body,
-                                                                     std::int16_t version);
-[[nodiscard]] Result<ListOffsetsResponse> decode_list_offsets_response(ByteSpan body,
-                                                                       std::int16_t version);
-void encode(Bytes& target, const ListOffsetsRequest& request, std::int16_t version);
-void encode(Bytes& target, const ListOffsetsResponse& response, std::int16_t version);
-
 }  // namespace broker::protocol

@@ -1,6 +1,8 @@
 // Metadata (key 3): the layouts of request and response.
 #include "broker_core/protocol/metadata.h"
 
+#include "broker_core/protocol/codecs.h"
+
 namespace broker::protocol {
 
 template <class Codec>
@@ -49,20 +51,6 @@ static void layout(Codec& codec, typename Codec::template Ref<MetadataResponse> 
     });
 }
 
-[[gnu::flatten]] Result<MetadataRequest> decode_metadata_request(ByteSpan body,
-                                                                 std::int16_t version) {
-    return decode_body<MetadataRequest>(body, version, "protocol: metadata request");
-}
-[[gnu::flatten]] Result<MetadataResponse> decode_metadata_response(ByteSpan body,
-                                                                   std::int16_t version) {
-    return decode_body<MetadataResponse>(body, version, "protocol: metadata response");
-}
-[[gnu::flatten]] void encode(Bytes& target, const MetadataRequest& request, std::int16_t version) {
-    encode_body(target, request, version);
-}
-[[gnu::flatten]] void encode(Bytes& target, const MetadataResponse& response,
-                             std::int16_t version) {
-    encode_body(target, response, version);
-}
+INSTANTIATE_CODECS(Metadata);
 
 }  // namespace broker::protocol

@@ -64,11 +64,4 @@ struct MetadataResponse {
     friend bool operator==(const MetadataResponse&, const MetadataResponse&) = default;
 };
 
-/// Bodies without frame and header; see decode_body and encode_body for errors and requirements.
-[[nodiscard]] Result<MetadataRequest> decode_metadata_request(ByteSpan body, std::int16_t version);
-[[nodiscard]] Result<MetadataResponse> decode_metadata_response(ByteSpan body,
-                                                                std::int16_t version);
-void encode(Bytes& target, const MetadataRequest& request, std::int16_t version);
-void encode(Bytes& target, const MetadataResponse& response, std::int16_t version);
-
 }  // namespace broker::protocol

@@ -1,6 +1,8 @@
 // Produce (key 0): the layouts of request and response.
 #include "broker_core/protocol/produce.h"
 
+#include "broker_core/protocol/codecs.h"
+
 namespace broker::protocol {
 
 template <class Codec>
@@ -36,19 +38,6 @@ static void layout(Codec& codec, typename Codec::template Ref<ProduceResponse> r
     }
 }
 
-[[gnu::flatten]] Result<ProduceRequest> decode_produce_request(ByteSpan body,
-                                                               std::int16_t version) {
-    return decode_body<ProduceRequest>(body, version, "protocol: produce request");
-}
-[[gnu::flatten]] Result<ProduceResponse> decode_produce_response(ByteSpan body,
-                                                                 std::int16_t version) {
-    return decode_body<ProduceResponse>(body, version, "protocol: produce response");
-}
-[[gnu::flatten]] void encode(Bytes& target, const ProduceRequest& request, std::int16_t version) {
-    encode_body(target, request, version);
-}
-[[gnu::flatten]] void encode(Bytes& target, const ProduceResponse& response, std::int16_t version) {
-    encode_body(target, response, version);
-}
+INSTANTIATE_CODECS(Produce);
 
 }  // namespace broker::protocol

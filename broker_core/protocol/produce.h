@@ -63,10 +63,4 @@ struct ProduceResponse {
     friend bool operator==(const ProduceResponse&, const ProduceResponse&) = default;
 };
 
-/// Bodies without frame and header; see decode_body and encode_body for errors and requirements.
-[[nodiscard]] Result<ProduceRequest> decode_produce_request(ByteSpan body, std::int16_t version);
-[[nodiscard]] Result<ProduceResponse> decode_produce_response(ByteSpan body, std::int16_t version);
-void encode(Bytes& target, const ProduceRequest& request, std::int16_t version);
-void encode(Bytes& target, const ProduceResponse& response, std::int16_t version);
-
 }  // namespace broker::protocol

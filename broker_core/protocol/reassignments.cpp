@@ -2,6 +2,8 @@
 // responses.
 #include "broker_core/protocol/reassignments.h"
 
+#include "broker_core/protocol/codecs.h"
+
 namespace broker::protocol {
 
 /// partition: lays out what the message says of one partition.
@@ -83,37 +85,7 @@ static void layout(Codec& codec, typename Codec::template Ref<ListReassignmentsR
     codec.no_tags();
 }
 
-Result<AlterReassignmentsRequest> decode_alter_reassignments_request(ByteSpan body,
-                                                                     std::int16_t version) {
-    return decode_body<AlterReassignmentsRequest>(body, version,
-                                                  "protocol: alter reassignments request");
-}
-Result<AlterReassignmentsResponse> decode_alter_reassignments_response(ByteSpan body,
-                                                                       std::int16_t version) {
-    return decode_body<AlterReassignmentsResponse>(body, version,
-                                                   "protocol: alter reassignments response");
-}
-Result<ListReassignmentsRequest> decode_list_reassignments_request(ByteSpan body,
-                                                                   std::int16_t version) {
-    return decode_body<ListReassignmentsRequest>(body, version,
-                                                 "protocol: list reassignments request");
-}
-Result<ListReassignmentsResponse> decode_list_reassignments_response(ByteSpan body,
-                                                                     std::int16_t version) {
-    return decode_body<ListReassignmentsResponse>(body, version,
-                                                  "protocol: list reassignments response");
-}
-void encode(Bytes& target, const AlterReassignmentsRequest& request, std::int16_t version) {
-    encode_body(target, request, version);
-}
-void encode(Bytes& target, const AlterReassignmentsResponse& response, std::int16_t version) {
-    encode_body(target, response, version);
-}
-void encode(Bytes& target, const ListReassignmentsRequest& request, std::int16_t version) {
-    encode_body(target, request, version);
-}
-void encode(Bytes& target, const ListReassignmentsResponse& response, std::int16_t version) {
-    encode_body(target, response, version);
-}
+INSTANTIATE_CODECS(AlterReassignments);
+INSTANTIATE_CODECS(ListReassignments);
 
 }  // namespace broker::protocol

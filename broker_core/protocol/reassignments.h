@@ -95,18 +95,4 @@ struct ListReassignmentsResponse {
                            const ListReassignmentsResponse&) = default;
 };
 
-/// Bodies without frame and header; see decode_body and encode_body for errors and requirements.
-[[nodiscard]] Result<AlterReassignmentsRequest> decode_alter_reassignments_request(
-    ByteSpan body, std::int16_t version);
-[[nodiscard]] Result<AlterReassignmentsResponse> decode_alter_reassignments_response(
-    ByteSpan body, std::int16_t version);
-[[nodiscard]] Result<ListReassignmentsRequest> decode_list_reassignments_request(
-    ByteSpan body, std::int16_t version);
-[[nodiscard]] Result<ListReassignmentsResponse> decode_list_reassignments_response(
-    ByteSpan body, std::int16_t version);
-void encode(Bytes& target, const AlterReassignmentsRequest& request, std::int16_t version);
-void encode(Bytes& target, const AlterReassignmentsResponse& response, std::int16_t version);
-void encode(Bytes& target, const ListReassignmentsRequest& request, std::int16_t version);
-void encode(Bytes& target, const ListReassignmentsResponse& response, std::int16_t version);
-
 }  // namespace broker::protocol

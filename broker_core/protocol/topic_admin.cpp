@@ -1,6 +1,8 @@
 // CreateTopics, DeleteTopics and CreatePartitions: the layouts of requests and responses.
 #include "broker_core/protocol/topic_admin.h"
 
+#include "broker_core/protocol/codecs.h"
+
 namespace broker::protocol {
 
 enum class Reason : std::uint8_t { untold, told };
@@ -85,45 +87,8 @@ static void layout(Codec& codec, typename Codec::template Ref<CreatePartitionsRe
     layout_results(codec, response.topics, Reason::told);
 }
 
-Result<CreateTopicsRequest> decode_create_topics_request(ByteSpan body, std::int16_t version) {
-    return decode_body<CreateTopicsRequest>(body, version, "protocol: create topics request");
-}
-Result<CreateTopicsResponse> decode_create_topics_response(ByteSpan body, std::int16_t version) {
-    return decode_body<CreateTopicsResponse>(body, version, "protocol: create topics response");
-}
-Result<DeleteTopicsRequest> decode_delete_topics_request(ByteSpan body, std::int16_t version) {
-    return decode_body<DeleteTopicsRequest>(body, version, "protocol: delete topics request");
-}
-Result<DeleteTopicsResponse> decode_delete_topics_response(ByteSpan body, std::int16_t version) {
-    return decode_body<DeleteTopicsResponse>(body, version, "protocol: delete topics response");
-}
-Result<CreatePartitionsRequest> decode_create_partitions_request(ByteSpan body,
-                                                                 std::int16_t version) {
-    return decode_body<CreatePartitionsRequest>(body, version,
-                                                "protocol: create partitions request");
-}
-Result<CreatePartitionsResponse> decode_create_partitions_response(ByteSpan body,
-                                                                   std::int16_t version) {
-    return decode_body<CreatePartitionsResponse>(body, version,
-                                                 "protocol: create partitions response");
-}
-void encode(Bytes& target, const CreateTopicsRequest& request, std::int16_t version) {
-    encode_body(target, request, version);
-}
-void encode(Bytes& target, const CreateTopicsResponse& response, std::int16_t version) {
-    encode_body(target, response, version);
-}
-void encode(Bytes& target, const DeleteTopicsRequest& request, std::int16_t version) {
-    encode_body(target, request, version);
-}
-void encode(Bytes& target, const DeleteTopicsResponse& response, std::int16_t version) {
-    encode_body(target, response, version);
-}
-void encode(Bytes& target, const CreatePartitionsRequest& request, std::int16_t version) {
-    encode_body(target, request, version);
-}
-void encode(Bytes& target, const CreatePartitionsResponse& response, std::int16_t version) {
-    encode_body(target, response, version);
-}
+INSTANTIATE_CODECS(CreateTopics);
+INSTANTIATE_CODECS(DeleteTopics);
+INSTANTIATE_CODECS(CreatePartitions);
 
 }  // namespace broker::protocol

@@ -116,24 +116,4 @@ struct CreatePartitionsResponse {
                            const CreatePartitionsResponse&) = default;
 };
 
-/// Bodies without frame and header; see decode_body and encode_body for errors and requirements.
-[[nodiscard]] Result<CreateTopicsRequest> decode_create_topics_request(ByteSpan body,
-                                                                       std::int16_t version);
-[[nodiscard]] Result<CreateTopicsResponse> decode_create_topics_response(ByteSpan body,
-                                                                         std::int16_t version);
-[[nodiscard]] Result<DeleteTopicsRequest> decode_delete_topics_request(ByteSpan body,
-                                                                       std::int16_t version);
-[[nodiscard]] Result<DeleteTopicsResponse> decode_delete_topics_response(ByteSpan body,
-                                                                         std::int16_t version);
-[[nodiscard]] Result<CreatePartitionsRequest> decode_create_partitions_request(
-    ByteSpan body, std::int16_t version);
-[[nodiscard]] Result<CreatePartitionsResponse> decode_create_partitions_response(
-    ByteSpan body, std::int16_t version);
-void encode(Bytes& target, const CreateTopicsRequest& request, std::int16_t version);
-void encode(Bytes& target, const CreateTopicsResponse& response, std::int16_t version);
-void encode(Bytes& target, const DeleteTopicsRequest& request, std::int16_t version);
-void encode(Bytes& target, const DeleteTopicsResponse& response, std::int16_t version);
-void encode(Bytes& target, const CreatePartitionsRequest& request, std::int16_t version);
-void encode(Bytes& target, const CreatePartitionsResponse& response, std::int16_t version);
-
 }  // namespace broker::protocol

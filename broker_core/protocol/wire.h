@@ -248,32 +248,13 @@ void array_of_topics(Codec& codec, Topics& topics, Partition&& partition) {
     });
 }
 
-/// Decodes one message body with its layout(). where: static text for the error. Errors:
-/// unsupported (version not offered), corrupt (malformed, or bytes left over). Callers for frequent
-/// messages are flattened, so that the decoder stays in registers; for all messages that would
-/// double the time to compile them.
+/// Reads a body without frame and header. Message: a request or response of this folder; its views
+/// refer to `body`. Errors: unsupported (the version), corrupt (also for bytes that are left over).
 template <class Message>
-Result<Message> decode_body(ByteSpan body, std::int16_t version, const char* where) {
-    Result<Message> message;  // the only object that is returned, so it is never moved
-    if (!offers(Message::api, version)) {
-        message = fail(ErrorCode::unsupported, where);
-        return message;
-    }
-    Decoder decoder{body};
-    layout(decoder, *message, version);
-    if (!decoder.finished()) {
-        message = fail(ErrorCode::corrupt, where);
-    }
-    return message;
-}
+[[nodiscard]] Result<Message> decode(ByteSpan body, std::int16_t version);
 
-/// Appends one message body with its layout(). Requires: the version is offered.
+/// Appends such a body. Requires: the version is offered.
 template <class Message>
-void encode_body(Bytes& target, const Message& message, std::int16_t version) {
-    require_offered(Message::api, version);
-    Encoder encoder{target};
-    layout(encoder, message, version);
-    encoder.flush();
-}
+void encode(Bytes& target, const Message& message, std::int16_t version);
 
 }  // namespace broker::protocol

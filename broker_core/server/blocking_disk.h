@@ -4,8 +4,8 @@
 
 #include "broker_core/base/result.h"
 #include "broker_core/broker/replica.h"
-#include "sim/contract/disk.h"
-#include "sim/contract/disk_queue.h"
+#include "broker_core/env/disk.h"
+#include "broker_core/env/disk_queue.h"
 
 #include <string>
 

@@ -1,8 +1,8 @@
 // Where the files of a partition are damaged, for the operator who has to look at the disk.
 #pragma once
 
+#include "broker_core/env/disk.h"
 #include "broker_core/wal/hard_state.h"
-#include "sim/contract/disk.h"
 
 #include <optional>
 #include <string>

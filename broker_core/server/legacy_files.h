@@ -11,8 +11,8 @@
 // They have no checksums, so only a text that such a release can have written is accepted.
 #pragma once
 
+#include "broker_core/env/disk.h"
 #include "broker_core/server/manifest.h"
-#include "sim/contract/disk.h"
 
 #include <string_view>
 

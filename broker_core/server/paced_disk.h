@@ -7,7 +7,7 @@
 #pragma once
 
 #include "broker_core/base/time.h"
-#include "sim/contract/disk.h"
+#include "broker_core/env/disk.h"
 
 #include <deque>
 #include <set>

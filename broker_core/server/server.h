@@ -7,6 +7,7 @@
 #pragma once
 
 #include "broker_core/broker/node.h"
+#include "broker_core/env/disk_queue.h"
 #include "broker_core/env/log.h"
 #include "broker_core/server/client_admission.h"
 #include "broker_core/server/config.h"
@@ -17,7 +18,6 @@
 #include "broker_core/server/paced_disk.h"
 #include "broker_core/server/peer_screen.h"
 #include "broker_core/server/unsupported_requests.h"
-#include "sim/contract/disk_queue.h"
 
 #include <functional>
 #include <memory>

@@ -6,8 +6,8 @@
 // simulated disk both ask this class, before each operation and after each one that lacks space.
 #pragma once
 
-#include "sim/contract/disk.h"
-#include "sim/contract/reserve_file.h"
+#include "broker_core/env/disk.h"
+#include "broker_core/env/reserve_file.h"
 
 #include <cstdint>
 

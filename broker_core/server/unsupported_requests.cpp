@@ -25,7 +25,7 @@ bool asks_for_transactions(const protocol::RequestFrame& frame) {
         return false;
     }
     auto const find =
-        protocol::decode_find_coordinator_request(frame.body, frame.header.api_version);
+        protocol::decode<protocol::FindCoordinatorRequest>(frame.body, frame.header.api_version);
     return find && find->key_type == protocol::coordinator_of_transactions;
 }
 

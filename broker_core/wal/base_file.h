@@ -8,9 +8,9 @@
 // a log that lacks that of an installed base is obsolete.
 #pragma once
 
+#include "broker_core/env/disk.h"
 #include "broker_core/wal/fresh_file.h"
 #include "broker_core/wal/hard_state.h"
-#include "sim/contract/disk.h"
 
 #include <cstdint>
 #include <optional>

@@ -8,7 +8,7 @@
 
 #include "broker_core/base/bytes.h"
 #include "broker_core/base/result.h"
-#include "sim/contract/disk.h"
+#include "broker_core/env/disk.h"
 
 #include <cstdint>
 #include <string>

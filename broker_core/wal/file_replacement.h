@@ -2,8 +2,8 @@
 // rename, sync of the directory. A crash leaves the old file or the new one.
 #pragma once
 
+#include "broker_core/env/disk.h"
 #include "broker_core/wal/fresh_file.h"
-#include "sim/contract/disk.h"
 
 #include <string>
 #include <utility>

@@ -20,7 +20,7 @@ inline std::uint32_t header_crc_of(ByteSpan header, SegmentId segment, std::uint
     std::byte covered[16 + frame_header_bytes - 4];
     ByteWriter{covered}.le(segment.value(), offset);
     std::memcpy(covered + 16, header.data() + 4, frame_header_bytes - 4);
-    return crc32c_of_array(covered);
+    return crc32c(covered);
 }
 
 }  // namespace

@@ -16,8 +16,8 @@
 #include "broker_core/base/hard_state.h"
 #include "broker_core/base/probes.h"
 #include "broker_core/base/sealed.h"
+#include "broker_core/env/disk.h"
 #include "broker_core/wal/frame.h"
-#include "sim/contract/disk.h"
 
 #include <cstdint>
 #include <optional>
@@ -58,8 +58,8 @@ struct HardStateSlot {
     /// Only in a file of format 1, which knows no end: the size of synced.segment, or 0.
     std::optional<std::uint64_t> format_1_bytes = {};
 };
-/// The content of the whole file.
-Bytes encode_hard_state(const HardStateSlot& slot);
+/// The content of the whole file. bytes: an earlier result, whose zeros need not be written again.
+Bytes encode_hard_state(const HardStateSlot& slot, Bytes bytes = {});
 /// Decodes the slot that the bytes begin with, of either format.
 std::optional<HardStateSlot> decode_hard_state_slot(ByteSpan bytes);
 
@@ -126,7 +126,7 @@ private:
     HardStateSlot slot_;  // the newest values submitted, and the sequence of the last slot written
 
     HardState writing_;  // in flight
-    Bytes content_;      // of the file, while it is being written
+    Bytes content_;      // of the file
     OpId pending_op_;    // the write or sync in flight; 0: none
     bool syncing_ = false;
     bool rejected_ = false;  // the slot waits for space

@@ -4,9 +4,9 @@
 // None of them is needed: a file for which the disk has no space is given up.
 #pragma once
 
+#include "broker_core/env/disk.h"
 #include "broker_core/wal/fresh_file.h"
 #include "broker_core/wal/segment_index.h"
-#include "sim/contract/disk.h"
 
 #include <cstdint>
 #include <deque>

@@ -3,8 +3,8 @@
 
 #include "broker_core/base/probes.h"
 #include "broker_core/base/tuning.h"
+#include "broker_core/env/disk.h"
 #include "broker_core/wal/hard_state.h"
-#include "sim/contract/disk.h"
 
 #include <cstdint>
 

@@ -9,9 +9,9 @@
 #pragma once
 
 #include "broker_core/base/probes.h"
+#include "broker_core/env/disk.h"
 #include "broker_core/wal/places.h"
 #include "broker_core/wal/recovery.h"
-#include "sim/contract/disk.h"
 
 #include <cstdint>
 #include <optional>

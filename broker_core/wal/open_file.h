@@ -1,7 +1,7 @@
 // OpenFile: owns the handle of an open file, and closes it once the file is no longer needed.
 #pragma once
 
-#include "sim/contract/disk.h"
+#include "broker_core/env/disk.h"
 
 #include <utility>
 

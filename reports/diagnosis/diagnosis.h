@@ -23,7 +23,7 @@
 #pragma once
 
 #include "reports/diagnosis/timeline.h"
-#include "reports/judge/finding.h"
+#include "reports/finding.h"
 #include "reports/terms/exhibit.h"
 
 #include <cstdint>

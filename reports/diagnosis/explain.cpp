@@ -2,9 +2,9 @@
 #include "reports/diagnosis/explain.h"
 
 #include "broker_core/base/append_text.h"
+#include "reports/check.h"
 #include "reports/diagnosis/group_explanation.h"
 #include "reports/diagnosis/ladder.h"
-#include "reports/judge/check.h"
 
 #include <fmt/core.h>
 #include <fmt/format.h>

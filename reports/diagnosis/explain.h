@@ -3,7 +3,7 @@
 
 #include "reports/diagnosis/diagnosis.h"
 #include "reports/diagnosis/timeline.h"
-#include "reports/judge/finding.h"
+#include "reports/finding.h"
 
 #include <cstdint>
 #include <string>

@@ -2,7 +2,7 @@
 #include "reports/diagnosis/futures.h"
 
 #include "reports/diagnosis/timeline.h"
-#include "reports/judge/finding.h"
+#include "reports/finding.h"
 
 #include <fmt/format.h>
 

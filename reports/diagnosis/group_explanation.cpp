@@ -2,7 +2,7 @@
 #include "reports/diagnosis/group_explanation.h"
 
 #include "broker_core/base/append_text.h"
-#include "reports/judge/check.h"
+#include "reports/check.h"
 
 #include <fmt/format.h>
 

@@ -1,7 +1,7 @@
 // Headline: what the clients of a run lost or got wrong, in one phrase.
 #pragma once
 
-#include "reports/judge/finding.h"
+#include "reports/finding.h"
 
 #include <cstdint>
 #include <string>

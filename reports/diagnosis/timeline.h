@@ -4,7 +4,7 @@
 // read only the timeline, so none of them needs the simulator.
 #pragma once
 
-#include "reports/history/history.h"
+#include "reports/history.h"
 
 #include <algorithm>
 #include <array>

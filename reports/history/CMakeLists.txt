@@ -1,7 +1,7 @@
 brokersim_library(brokersim_history brokersim::history
-    SOURCES ack_gap.cpp equal_payloads.cpp equal_sends.cpp flat_json.cpp history.cpp
-            history_read.cpp
-            history_read_groups.cpp history_read_header.cpp history_read_plain.cpp
-            history_read_world.cpp history_write.cpp
-            loose_sends.cpp names.cpp pairing.cpp plain_op.cpp send_rates.cpp unknowns.cpp
+    SOURCES ack_gap.cpp history.cpp history_write.cpp names.cpp pairing.cpp send_rates.cpp
     LINK broker::base brokersim::files)
+brokersim_library(brokersim_history_reader brokersim::history_reader
+    SOURCES equal_payloads.cpp equal_sends.cpp history_read.cpp history_read_groups.cpp
+            history_read_header.cpp history_read_world.cpp loose_sends.cpp unknowns.cpp
+    LINK brokersim::history ${SIMDJSON_LIBRARY})

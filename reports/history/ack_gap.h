@@ -6,7 +6,7 @@
 // with acks=0 wait for nothing, and do not count.
 #pragma once
 
-#include "reports/history/history.h"
+#include "reports/history.h"
 
 #include <cstdint>
 #include <string>

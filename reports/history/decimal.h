@@ -1,35 +1,22 @@
 // Parses integers in canonical decimal form only, so that printing the number gives the same text.
 #pragma once
 
+#include <charconv>
 #include <cstdint>
 #include <optional>
 #include <string_view>
 
 namespace brokersim::reports {
 
-constexpr bool is_digit(char c) {
-    return c >= '0' && c <= '9';
-}
-
-/// Every number with at most this many digits fits into a uint64.
-inline constexpr int digits_max = 19;
-
 /// A number from 0 to `most`, without a sign and without leading zeros; else nullopt.
-constexpr std::optional<std::int64_t> parse_decimal(std::string_view text, std::int64_t most) {
-    if (text.empty() || text.size() > digits_max || (text[0] == '0' && text.size() > 1)) {
+inline std::optional<std::int64_t> parse_decimal(std::string_view text, std::int64_t most) {
+    if (text.empty() || (text[0] < '1' && text != "0") || text[0] > '9') {
         return std::nullopt;
     }
-    std::uint64_t number = 0;
-    for (char const c : text) {
-        if (!is_digit(c)) {
-            return std::nullopt;
-        }
-        number = number * 10 + static_cast<std::uint64_t>(c - '0');
-    }
-    if (number > static_cast<std::uint64_t>(most)) {
-        return std::nullopt;
-    }
-    return static_cast<std::int64_t>(number);
+    std::int64_t number = 0;
+    auto const [end, error] = std::from_chars(text.begin(), text.end(), number);
+    bool const fits = error == std::errc{} && end == text.end() && number <= most;
+    return fits ? std::optional{number} : std::nullopt;
 }
 
 }  // namespace brokersim::reports

@@ -2,6 +2,7 @@
 #include "reports/history/equal_payloads.h"
 
 #include "files/alike.h"
+#include "files/escape.h"
 #include "reports/history/equal_sends.h"
 #include "reports/history/pairing.h"
 

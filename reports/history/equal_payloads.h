@@ -11,7 +11,7 @@
 // So if the log has only k records for n equal acknowledged messages, n - k of them count as lost.
 #pragma once
 
-#include "reports/history/history.h"
+#include "reports/history.h"
 
 #include <cstddef>
 #include <string>

@@ -5,7 +5,7 @@
 // invocations: if that pairing contradicts real time, every other one does.
 #pragma once
 
-#include "reports/history/history.h"
+#include "reports/history.h"
 
 #include <cstdint>
 #include <utility>

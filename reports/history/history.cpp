@@ -1,5 +1,5 @@
 // Appends ops to the flat arrays of a history.
-#include "reports/history/history.h"
+#include "reports/history.h"
 
 #include <algorithm>
 #include <optional>

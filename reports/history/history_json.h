@@ -13,8 +13,8 @@
 #pragma once
 
 #include "files/text_input.h"
+#include "reports/history.h"
 #include "reports/history/equal_payloads.h"
-#include "reports/history/history.h"
 
 #include <expected>
 #include <iosfwd>

@@ -1,6 +1,6 @@
 // Reads brokersim-history/1 line by line, and the ops of clients.
 #include "files/json_text.h"
-#include "files/text_lines.h"
+#include "reports/history/decimal.h"
 #include "reports/history/history_reader.h"
 #include "reports/history/loose_sends.h"
 #include "reports/history/pairing.h"
@@ -12,9 +12,9 @@ using namespace json_fields;
 
 namespace {
 
-Choice optional_choice(const Json& parent, const JsonKey& name) {
-    const Json* found = given(parent, name);
-    if (found == nullptr) {
+Choice optional_choice(Object parent, std::string_view name) {
+    auto const found = given(parent, name);
+    if (!found) {
         return Choice::unset;
     }
     return boolean(*found, name) ? Choice::yes : Choice::no;
@@ -22,16 +22,8 @@ Choice optional_choice(const Json& parent, const JsonKey& name) {
 
 }  // namespace
 
-std::expected<History, ReadError> HistoryReader::read(TextInput& in, FastPath fast_path) {
-    TextLines lines{in};
-    while (true) {
-        if (has_header_ && fast_path == FastPath::on) {
-            read_plain_lines(lines);
-        }
-        auto const next = lines.next();
-        if (!next) {
-            break;
-        }
+std::expected<History, ReadError> HistoryReader::read(TextInput& in) {
+    while (auto const next = in.next_line()) {
         std::string_view const line = *next;
         ++line_;
         std::size_t const begin = line.find_first_not_of(" \t");
@@ -43,7 +35,7 @@ std::expected<History, ReadError> HistoryReader::read(TextInput& in, FastPath fa
                              "'line' must be an object: a history has one a line, not one array "
                              "(`jq -c '.[]'` makes lines)");
         }
-        if (auto error = read_line(line, lines.is_last() ? Place::last_line : Place::inside)) {
+        if (auto error = read_line(line, in)) {
             return std::unexpected{*error};
         }
     }
@@ -107,19 +99,31 @@ std::unexpected<ReadError> HistoryReader::malformed(std::uint32_t line,
         ReadError{ReadError::Kind::malformed, fmt::format("{}:{}: {}", file_, line, what)}};
 }
 
-std::optional<ReadError> HistoryReader::read_line(std::string_view line, Place place) {
+std::optional<Object> HistoryReader::parse(std::string_view line, TextInput& in) {
+    Json json;
+    if (parser_.parse(line.begin(), line.size()).get(json) == simdjson::SUCCESS) {
+        return object(json, "line");
+    }
+    // simdjson knows no comments, and does not say where a mistake is.
+    auto const compact = compact_json(line);
+    if (compact && parser_.parse(*compact).get(json) == simdjson::SUCCESS) {
+        return object(json, "line");
+    }
+    if (compact || !compact.error().is_cut || !has_header_ || !in.is_at_end()) {
+        refuse("{}", compact ? "it is too large to parse" : compact.error().message);
+    }
+    cut_ = fmt::format("{}:{}: the last line is cut off", file_, line_);
+    return std::nullopt;
+}
+
+std::optional<ReadError> HistoryReader::read_line(std::string_view line, TextInput& in) {
     try {
-        const Json* const read = document_.parse(line);
-        if (read == nullptr) {
-            on_syntax_error(line, place);
+        std::optional<Object> const read = parse(line, in);
+        if (!read) {
             return std::nullopt;
         }
-        const Json& json = *read;
-        object(json, "line");
-        if (auto const key = document_.duplicate_key()) {
-            refuse("'{}' stands twice in one object", *key);
-        }
-        if (has_header_ && json.find("format") != nullptr && json.find("process") == nullptr) {
+        Object const json = *read;
+        if (has_header_ && !find(json, "process") && find(json, "format")) {
             refuse("a second header: several histories are joined here. Check each one alone");
         }
         if (!has_header_) {
@@ -147,32 +151,21 @@ std::optional<ReadError> HistoryReader::read_line(std::string_view line, Place p
     return std::nullopt;
 }
 
-void HistoryReader::on_syntax_error(std::string_view line, Place place) {
-    JsonMistake const wrong = json_mistake_in(line).value();
-    if (wrong.is_limit) {
-        refuse("{}", wrong.message);
-    }
-    if (!wrong.is_cut || place != Place::last_line || !has_header_) {
-        refuse("not JSON: {}{}{}", wrong.message, wrong.help.empty() ? "" : ": ", wrong.help);
-    }
-    cut_ = fmt::format("{}:{}: the last line is cut off", file_, line_);
-}
-
-void HistoryReader::read_op(const Json& json) {
-    const Json& process = required(json, "process");
-    if (!process.is_string() && !process.is_integer()) {
+void HistoryReader::read_op(Object json) {
+    Json const process = required(json, "process");
+    if (!process.is_string() && !as_integer(process)) {
         refuse("'process' must be an integer or a string");
     }
     type_ = parse_type(required(json, "type"));
     std::string_view const f = text(required(json, "f"), "f");
     time_ = optional_integer(json, "time");
-    if (const Json* pos = given(json, "pos")) {
+    if (auto const pos = given(json, "pos")) {
         auto const expected = static_cast<std::int64_t>(lines_of_ops_.size() - 1);
         if (integer(*pos, "pos") != expected) {
             refuse("'pos' must be {}, the number of this op", expected);
         }
     }
-    process_ = process.is_string() ? history_.names.process(process.text())
+    process_ = process.is_string() ? history_.names.process(text(process, "process"))
                                    : history_.names.process(integer(process, "process"));
     if (process_ == Names::sim) {
         read_sim_op(json, f);
@@ -183,7 +176,7 @@ void HistoryReader::read_op(const Json& json) {
     }
 }
 
-OpType HistoryReader::parse_type(const Json& json) {
+OpType HistoryReader::parse_type(Json json) {
     std::string_view const word = text(json, "type");
     if (word == "invoke") {
         return OpType::invoke;
@@ -200,18 +193,21 @@ OpType HistoryReader::parse_type(const Json& json) {
     return OpType::info;
 }
 
-ValueId HistoryReader::value(const Json& json) {
+ValueId HistoryReader::value(Json json) {
     if (json.is_null() && history_.config.compacted) {
         return history_.names.value(deletion_value);
     }
-    return json.is_string() ? value(json.text()) : history_.names.value(value_number(json));
-}
-
-std::int64_t HistoryReader::value_number(const Json& json) {
-    if (!json.is_integer()) {
-        refuse("'value' must be an integer or a string");
+    if (as_integer(json)) {
+        return history_.names.value(integer(json, "value"));
     }
-    return integer(json, "value");
+    // Many recorders send a number and read it back as text: 5 and "5" are one value.
+    auto const word = as<std::string_view>(json, "value", "must be an integer or a string");
+    bool const negative = word.starts_with('-');
+    auto const number = parse_decimal(word.substr(negative ? 1 : 0), number_max);
+    if (!number || (negative && *number == 0)) {
+        return history_.names.value(word);
+    }
+    return history_.names.value(negative ? -*number : *number);
 }
 
 void HistoryReader::mark_drained(KeyId key) {
@@ -219,7 +215,7 @@ void HistoryReader::mark_drained(KeyId key) {
     drained_[key] = true;
 }
 
-void HistoryReader::read_client_op(const Json& json, std::string_view f) {
+void HistoryReader::read_client_op(Object json, std::string_view f) {
     if (f == "send") {
         read_send(json);
     } else if (f == "poll") {
@@ -229,17 +225,18 @@ void HistoryReader::read_client_op(const Json& json, std::string_view f) {
     }
 }
 
-void HistoryReader::read_send(const Json& json) {
+[[gnu::flatten]] void HistoryReader::read_send(Object json) {
     std::vector<SendMop>& mops = mops_;
     mops.clear();
     std::vector<std::pair<std::uint32_t, std::string_view>> record_keys;
-    for (const Json& mop : list(required(json, "mops"), "mops")) {
-        if (text(required(object(mop, "mop"), "f"), "f") != "send") {
+    for (Json const item : list(required(json, "mops"), "mops")) {
+        Object const mop = object(item, "mop");
+        if (text(required(mop, "f"), "f") != "send") {
             refuse("a mop of a send must have the f \"send\"");
         }
         SendMop const read{key(required(mop, "key")), value(required(mop, "value")),
                            unless_negative(optional_offset(mop, "offset"))};
-        if (const Json* found = given(mop, "record_key")) {
+        if (auto const found = given(mop, "record_key")) {
             record_keys.emplace_back(static_cast<std::uint32_t>(mops.size()),
                                      text(*found, "record_key"));
         }
@@ -254,7 +251,7 @@ void HistoryReader::read_send(const Json& json) {
     fields.sequence = unless_negative(optional_integer(json, "seq"));
     fields.attempts = optional_count(json, "attempts");
     fields.max_copies = optional_count(json, "max_copies");
-    if (const Json* acks = given(json, "acks")) {
+    if (auto const acks = given(json, "acks")) {
         fields.acks = parse_acks(*acks);
     }
     fields.idempotent = optional_choice(json, "idempotent");
@@ -274,59 +271,57 @@ void HistoryReader::read_send(const Json& json) {
     }
 }
 
-std::uint32_t HistoryReader::optional_count(const Json& json, const JsonKey& name) {
-    const Json* found = given(json, name);
-    if (found == nullptr) {
+std::uint32_t HistoryReader::optional_count(Object json, std::string_view name) {
+    auto const found = given(json, name);
+    if (!found) {
         return 0;
     }
-    return static_cast<std::uint32_t>(integer_within(*found, name, 1, count_max));
+    return static_cast<std::uint32_t>(integer_within(*found, name, 1, 1'000'000'000));
 }
 
-std::vector<Record> HistoryReader::records(const Json& json) {
+std::vector<Record> HistoryReader::records(Json json) {
     std::vector<Record> read;
-    read.reserve(list(json, "records").size());
-    for (const Json& pair : json) {
-        if (!pair.is_array() || pair.size() != 2) {
-            refuse("a record must be [offset, value]");
-        }
-        read.push_back({offset_in(pair[0], "offset"), value(pair[1])});
+    for (Json const item : list(json, "records")) {
+        auto const [offset, payload] = tuple<2>(item, "a record must be [offset, value]");
+        read.push_back({offset_in(offset, "offset"), value(payload)});
     }
     return read;
 }
 
-std::vector<std::int64_t> HistoryReader::offsets(const Json& parent, const JsonKey& name) {
+std::vector<std::int64_t> HistoryReader::offsets(Object parent, std::string_view name) {
     std::vector<std::int64_t> read;
-    const Json* found = given(parent, name);
-    if (found != nullptr) {
-        for (const Json& offset : list(*found, name)) {
+    auto const found = given(parent, name);
+    if (found) {
+        for (Json const offset : list(*found, name)) {
             read.push_back(offset_in(offset, name));
         }
     }
     return read;
 }
 
-void HistoryReader::read_poll(const Json& json) {
+void HistoryReader::read_poll(Object json) {
     history_.begin_poll(time_, process_, type_);
     std::uint32_t number = 0;
-    for (const Json& mop : list(required(json, "mops"), "mops")) {
-        if (text(required(object(mop, "mop"), "f"), "f") != "poll") {
+    for (Json const item : list(required(json, "mops"), "mops")) {
+        Object const mop = object(item, "mop");
+        if (text(required(mop, "f"), "f") != "poll") {
             refuse("a mop of a poll must have the f \"poll\"");
         }
         read_poll_mop(mop, number++);
     }
 }
 
-void HistoryReader::read_poll_mop(const Json& mop, std::uint32_t number) {
+void HistoryReader::read_poll_mop(Object mop, std::uint32_t number) {
     std::vector<std::pair<KeyId, Part>> parts;
-    auto const each = [&](const JsonKey& name, auto use) {
-        const Json* found = given(mop, name);
-        if (found == nullptr) {
+    auto const each = [&](std::string_view name, auto use) {
+        auto const found = given(mop, name);
+        if (!found) {
             return false;
         }
-        for (const Json& json : object(*found, name)) {
-            KeyId const id = history_.names.key(json.key());
+        for (auto const [partition, json] : object(*found, name)) {
+            KeyId const id = history_.names.key(partition);
             if (is_drained(id)) {
-                refuse("key {} is read after its drain, which must be the last read", json.key());
+                refuse("key {} is read after its drain, which must be the last read", partition);
             }
             auto part = std::find_if(parts.begin(), parts.end(),
                                      [&](const auto& other) { return other.first == id; });
@@ -337,15 +332,15 @@ void HistoryReader::read_poll_mop(const Json& mop, std::uint32_t number) {
         }
         return true;
     };
-    bool const result = each("records", [&](Part& part, const Json& read) {
+    bool const result = each("records", [&](Part& part, Json read) {
         part.records = records(read);
         part.has_records = true;
     });
-    each("hw", [](Part& part, const Json& read) { part.hw = offset_in(read, "hw"); });
-    each("from", [](Part& part, const Json& read) { part.from = offset_in(read, "from"); });
-    each("epoch", [](Part& part, const Json& read) { part.epoch = integer(read, "epoch"); });
-    each("corrupt", [](Part& part, const Json& read) {
-        for (const Json& offset : list(read, "corrupt")) {
+    each("hw", [](Part& part, Json read) { part.hw = offset_in(read, "hw"); });
+    each("from", [](Part& part, Json read) { part.from = offset_in(read, "from"); });
+    each("epoch", [](Part& part, Json read) { part.epoch = integer(read, "epoch"); });
+    each("corrupt", [](Part& part, Json read) {
+        for (Json const offset : list(read, "corrupt")) {
             part.corrupt.push_back(offset_in(offset, "corrupt"));
         }
     });
@@ -366,14 +361,14 @@ void HistoryReader::read_poll_mop(const Json& mop, std::uint32_t number) {
     }
 }
 
-void HistoryReader::read_drain(const Json& json, std::string_view f) {
+void HistoryReader::read_drain(Object json, std::string_view f) {
     if (f != "drain" || type_ == OpType::invoke) {
         refuse("process \"drain\" has only ops of f \"drain\", and no invocations");
     }
     KeyId const drained = key(required(json, "key"));
     if (type_ != OpType::ok) {
-        const Json* const error = given(json, "error");
-        history_.failed_drain(time_, drained, error == nullptr ? "" : text(*error, "error"));
+        auto const error = given(json, "error");
+        history_.failed_drain(time_, drained, !error ? "" : text(*error, "error"));
         return;
     }
     if (is_drained(drained)) {
@@ -383,8 +378,8 @@ void HistoryReader::read_drain(const Json& json, std::string_view f) {
     auto const read = records(required(json, "records"));
     auto const control = offsets(json, "control");
     auto const corrupt = offsets(json, "corrupt");
-    const Json* source = json.find("source");
-    std::string_view const word = source == nullptr ? "" : text(*source, "source");
+    auto const source = find(json, "source");
+    std::string_view const word = !source ? "" : text(*source, "source");
     history_.drain(time_, {.key = drained,
                            .start = offset_in(required(json, "start"), "start"),
                            .hw = offset_in(required(json, "hw"), "hw"),

@@ -24,7 +24,7 @@ OpKind parse_kind(std::string_view f) {
     return *found;
 }
 
-bool parse_to_latest(const Json& json) {
+bool parse_to_latest(Json json) {
     std::string_view const word = text(json, "to");
     if (word != "earliest" && word != "latest") {
         refuse("'to' must be \"earliest\" or \"latest\"");
@@ -34,7 +34,7 @@ bool parse_to_latest(const Json& json) {
 
 }  // namespace
 
-void HistoryReader::read_group_op(const Json& json, std::string_view f) {
+void HistoryReader::read_group_op(Object json, std::string_view f) {
     GroupOp op{.kind = parse_kind(f),
                .type = type_,
                .group = optional_name(json, "group"),
@@ -43,11 +43,11 @@ void HistoryReader::read_group_op(const Json& json, std::string_view f) {
     std::vector<KeyId> keys;
     std::vector<KeyOffset> offsets;
     if (op.kind == OpKind::assign || op.kind == OpKind::subscribe) {
-        for (const Json& name : list(required(json, "keys"), "keys")) {
+        for (Json const name : list(required(json, "keys"), "keys")) {
             keys.push_back(key(name));
         }
-        const Json* const seek = given(json, "seek");  // a boolean, or the target of the seek
-        op.seek = seek != nullptr && (!seek->is_boolean() || seek->boolean());
+        auto const seek = given(json, "seek");  // a boolean, or the target of the seek
+        op.seek = seek && (!seek->is_bool() || boolean(*seek, "seek"));
     } else if (op.kind == OpKind::commit || op.kind == OpKind::committed ||
                op.kind == OpKind::reset) {
         offsets = key_offsets(json, op.kind);
@@ -62,38 +62,38 @@ void HistoryReader::read_group_op(const Json& json, std::string_view f) {
     op.keys = keys;
     op.offsets = offsets;
     history_.group_op(time_, process_, op);
-    if (op.kind == OpKind::handle && (type_ == OpType::ok || given(json, "records") != nullptr)) {
-        for (const Json& part : object(required(json, "records"), "records")) {
+    if (op.kind == OpKind::handle && (type_ == OpType::ok || given(json, "records"))) {
+        for (auto const [partition, part] : object(required(json, "records"), "records")) {
             history_.add_part(
-                {.key = history_.names.key(part.key()), .records = records(part), .corrupt = {}},
+                {.key = history_.names.key(partition), .records = records(part), .corrupt = {}},
                 true);
         }
     }
 }
 
-TextId HistoryReader::optional_name(const Json& json, const JsonKey& name) {
-    const Json* const found = given(json, name);
-    if (found == nullptr) {
+TextId HistoryReader::optional_name(Object json, std::string_view name) {
+    auto const found = given(json, name);
+    if (!found) {
         return History::none;
     }
-    return found->is_integer() ? history_.names.text(std::to_string(found->integer()))
-                               : history_.names.text(text(*found, name));
+    return as_integer(*found) ? history_.names.text(std::to_string(*as_integer(*found)))
+                              : history_.names.text(text(*found, name));
 }
 
 /// A commit needs its offsets in only one of its two lines, and an OffsetFetch only in its answer.
-std::vector<KeyOffset> HistoryReader::key_offsets(const Json& json, OpKind kind) {
+std::vector<KeyOffset> HistoryReader::key_offsets(Object json, OpKind kind) {
     std::vector<KeyOffset> read;
     bool const is_required = kind != OpKind::commit && type_ == OpType::ok;
-    if (!is_required && given(json, "offsets") == nullptr) {
+    if (!is_required && !given(json, "offsets")) {
         return read;
     }
-    for (const Json& entry : object(required(json, "offsets"), "offsets")) {
+    for (auto const [partition, entry] : object(required(json, "offsets"), "offsets")) {
         bool const may_lack = kind == OpKind::committed;
         std::int64_t const offset = may_lack && entry.is_null() ? -1 : offset_in(entry, "offset");
         if (offset < 0 && !may_lack) {
-            refuse("the offset of {} in a {} must not be negative", entry.key(), kind_text(kind));
+            refuse("the offset of {} in a {} must not be negative", partition, kind_text(kind));
         }
-        read.push_back({history_.names.key(entry.key()), std::max<std::int64_t>(offset, -1)});
+        read.push_back({history_.names.key(partition), std::max<std::int64_t>(offset, -1)});
     }
     return read;
 }

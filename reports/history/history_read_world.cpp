@@ -1,5 +1,6 @@
 // Parses the ops that describe the cluster: crashes, leader changes, watermarks and replica logs.
 #include "reports/history/history_reader.h"
+#include "reports/history/op_names.h"
 
 namespace brokersim::reports {
 
@@ -7,23 +8,21 @@ using namespace json_fields;
 
 namespace {
 
+constexpr std::int64_t node_max = 1'000'000'000;
 constexpr std::array sim_kinds{
-    KindName{"crash", OpKind::crash},    KindName{"restart", OpKind::restart},
-    KindName{"leader", OpKind::leader},  KindName{"partition", OpKind::partition},
-    KindName{"heal", OpKind::heal},      KindName{"hw", OpKind::hw},
-    KindName{"leo", OpKind::leo},        KindName{"replica", OpKind::replica},
-    KindName{"end", OpKind::end},        KindName{"budget_exceeded", OpKind::budget_exceeded},
-    KindName{"deleted", OpKind::deleted}};
+    OpKind::crash,  OpKind::restart, OpKind::leader,  OpKind::partition, OpKind::heal,
+    OpKind::hw,     OpKind::leo,     OpKind::replica, OpKind::end,       OpKind::budget_exceeded,
+    OpKind::deleted};
 
 }  // namespace
 
-std::uint32_t HistoryReader::node(const Json& json) const {
+std::uint32_t HistoryReader::node(Object json) const {
     return static_cast<std::uint32_t>(integer_within(required(json, "node"), "node", 0, node_max));
 }
 
-Disk HistoryReader::disk(const Json& json) {
-    const Json* found = given(json, "disk");
-    if (found == nullptr) {
+Disk HistoryReader::disk(Object json) {
+    auto const found = given(json, "disk");
+    if (!found) {
         return Disk::kept;
     }
     std::string_view const word = text(*found, "disk");
@@ -42,13 +41,14 @@ Disk HistoryReader::disk(const Json& json) {
     return Disk::damaged;
 }
 
-KeyId HistoryReader::optional_key(const Json& json) {
-    const Json* found = given(json, "key");
-    return found == nullptr ? no_key : key(*found);
+KeyId HistoryReader::optional_key(Object json) {
+    auto const found = given(json, "key");
+    return !found ? no_key : key(*found);
 }
 
-void HistoryReader::read_sim_op(const Json& json, std::string_view f) {
-    OpKind const kind = find_kind(sim_kinds, f).value_or(OpKind::ignored);
+void HistoryReader::read_sim_op(Object json, std::string_view f) {
+    auto const known = std::ranges::find(sim_kinds, f, kind_text);
+    OpKind const kind = known == sim_kinds.end() ? OpKind::ignored : *known;
     if (kind != OpKind::ignored && type_ != OpType::info) {
         refuse("ops of process \"sim\" have the type \"info\"");
     }
@@ -81,9 +81,9 @@ void HistoryReader::read_sim_op(const Json& json, std::string_view f) {
             read_replica(json);
             break;
         case OpKind::budget_exceeded: {
-            const Json* reason = json.find("reason");
+            auto const reason = find(json, "reason");
             history_.budget_exceeded(time_, optional_key(json),
-                                     reason == nullptr ? "" : text(*reason, "reason"));
+                                     !reason ? "" : text(*reason, "reason"));
             break;
         }
         case OpKind::deleted:
@@ -112,10 +112,10 @@ void HistoryReader::read_sim_op(const Json& json, std::string_view f) {
     }
 }
 
-void HistoryReader::read_end(const Json& json) {
-    const Json* name = json.find("key");
-    const Json* end = json.find("end");
-    if (name == nullptr || !name->is_string() || end == nullptr || !end->is_integer()) {
+void HistoryReader::read_end(Object json) {
+    auto const name = find(json, "key");
+    auto const end = find(json, "end");
+    if (!name || !name->is_string() || !end || !as_integer(*end)) {
         history_.ignored(time_, "end");
         return;
     }
@@ -125,12 +125,12 @@ void HistoryReader::read_end(const Json& json) {
                  control == absent ? 0 : control);
 }
 
-std::vector<std::uint32_t> HistoryReader::nodes(const Json& json) {
+std::vector<std::uint32_t> HistoryReader::nodes(Object json) {
     std::vector<std::uint32_t> read;
-    const Json* found = json.find("nodes");
-    if (found != nullptr && found->is_array()) {
-        for (const Json& node : *found) {
-            if (node.is_integer()) {
+    auto const found = find(json, "nodes");
+    if (found && found->is_array()) {
+        for (Json const node : list(*found, "nodes")) {
+            if (as_integer(node)) {
                 read.push_back(
                     static_cast<std::uint32_t>(integer_within(node, "nodes", 0, node_max)));
             }
@@ -139,14 +139,13 @@ std::vector<std::uint32_t> HistoryReader::nodes(const Json& json) {
     return read;
 }
 
-void HistoryReader::read_replica(const Json& json) {
+void HistoryReader::read_replica(Object json) {
     std::vector<ReplicaEntry> entries;
-    for (const Json& entry : list(required(json, "entries"), "entries")) {
-        if (!entry.is_array() || entry.size() != 3) {
-            refuse("an entry must be [offset, epoch, value]");
-        }
-        entries.push_back({offset_in(entry[0], "offset"), integer(entry[1], "epoch"),
-                           entry[2].is_null() ? no_value : value(entry[2])});
+    for (Json const entry : list(required(json, "entries"), "entries")) {
+        auto const [offset, epoch, payload] =
+            tuple<3>(entry, "an entry must be [offset, epoch, value]");
+        entries.push_back({offset_in(offset, "offset"), integer(epoch, "epoch"),
+                           payload.is_null() ? no_value : value(payload)});
     }
     history_.replica(time_, {.key = key(required(json, "key")),
                              .node = node(json),

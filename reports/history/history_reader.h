@@ -1,14 +1,12 @@
 // The reader of brokersim-history/1. history_read.cpp has the lines and the ops of clients,
 // history_read_header.cpp the header, history_read_groups.cpp the ops of consumer groups,
-// history_read_world.cpp the ops about the cluster, and history_read_plain.cpp the fast path. Only
-// these and their test include this header, so that LineError stays inside them.
+// and history_read_world.cpp the ops about the cluster. Only these include this header, so that
+// LineError and simdjson stay inside them.
 #pragma once
 
 #include "files/text_input.h"
-#include "files/text_lines.h"
 #include "reports/history/history_json.h"
 #include "reports/history/json_fields.h"
-#include "reports/history/plain_op.h"
 
 #include <algorithm>
 #include <array>
@@ -22,18 +20,10 @@
 
 namespace brokersim::reports {
 
-struct KindName {
-    std::string_view name;
-    OpKind kind;
-};
-template <std::size_t N>
-std::optional<OpKind> find_kind(const std::array<KindName, N>& kinds, std::string_view name) {
-    auto const found = std::find_if(kinds.begin(), kinds.end(),
-                                    [&](const KindName& kind) { return kind.name == name; });
-    return found == kinds.end() ? std::nullopt : std::optional{found->kind};
-}
-
 class HistoryReader {
+    using Json = json_fields::Json;
+    using Object = json_fields::Object;
+
 public:
     /// Whether to fill in the missing process or partition of sends (`tied`, see loose_sends.h).
     enum class Sends : std::uint8_t { as_written, tied };
@@ -43,61 +33,33 @@ public:
                            EqualPayloads* equal = nullptr)
         : file_{file}, sends_{sends}, equal_payloads_{equal} {}
 
-    /// `off` parses every line with the general reader. Tests check that the results are equal.
-    enum class FastPath : std::uint8_t { on, off };
-    std::expected<History, ReadError> read(TextInput& in, FastPath fast_path = FastPath::on);
+    std::expected<History, ReadError> read(TextInput& in);
     /// A message about the missing end of the file; empty if the file is complete.
     [[nodiscard]] const std::string& cut() const { return cut_; }
 
 private:
     std::unexpected<ReadError> malformed(std::uint32_t line, std::string_view what) const;
-    enum class Place : std::uint8_t { inside, last_line };
-    std::optional<ReadError> read_line(std::string_view line, Place place);
-    /// Refuses the line, unless it is the last one and only cut off.
-    void on_syntax_error(std::string_view line, Place place);
-    void read_header(const json_fields::Json& json, std::string_view line);
-    void read_config(const json_fields::Json& json);
-    void read_unknown(const json_fields::Json& json);
-    void read_op(const json_fields::Json& json);
-    static Acks parse_acks(const json_fields::Json& json);
-    static OpType parse_type(const json_fields::Json& json);
-    ValueId value(const json_fields::Json& json);
-    ValueId value(std::string_view text);
-    static std::int64_t value_number(const json_fields::Json& json);
-    KeyId key(const json_fields::Json& json) {
-        return history_.names.key(json_fields::text(json, "key"));
-    }
-
-    /// Reads ops on the fast path (plain_op.h) until the text ends or a line needs the general JSON
-    /// reader.
-    void read_plain_lines(TextLines& lines);
-    struct Scanned {
-        std::size_t count;  // number of ops in `scanned_`
-        bool declined;      // the next line needs the general reader
-    };
-    Scanned scan(std::string_view lines);
-    void reserve_ahead();
-    void prefetch(PlainOp::Name value) const;
-    /// Appends the op to the history. Returns false if its line needs the general reader.
-    bool read_plain_op(const PlainOp& op);
-    bool add_plain_send(const PlainOp& op);
-    bool add_plain_poll(const PlainOp& op);
-    bool add_plain_drain(const PlainOp& op);
-    void add_plain_broker_op(const PlainOp& op);
-    KeyId key(std::string_view text);
-    ValueId value(PlainOp::Name name);
-    /// Interns the values of the records in `range`. The result is valid until the next call.
-    std::span<const Record> records(const PlainOp& op, History::Range range);
+    /// The object of a line; nullopt if it is the last line, and cut off.
+    std::optional<Object> parse(std::string_view line, TextInput& in);
+    std::optional<ReadError> read_line(std::string_view line, TextInput& in);
+    void read_header(Object json, std::string_view line);
+    void read_config(Object json);
+    void read_unknown(Object json);
+    void read_op(Object json);
+    static Acks parse_acks(Json json);
+    static OpType parse_type(Json json);
+    ValueId value(Json json);
+    KeyId key(Json json) { return history_.names.key(json_fields::text(json, "key")); }
 
     [[nodiscard]] bool is_drained(KeyId key) const {
         return key < drained_.size() && drained_[key];
     }
     void mark_drained(KeyId key);
-    void read_client_op(const json_fields::Json& json, std::string_view f);
-    void read_send(const json_fields::Json& json);
-    static std::uint32_t optional_count(const json_fields::Json& json, const JsonKey& name);
-    std::vector<Record> records(const json_fields::Json& json);
-    static std::vector<std::int64_t> offsets(const json_fields::Json& parent, const JsonKey& name);
+    void read_client_op(Object json, std::string_view f);
+    void read_send(Object json);
+    static std::uint32_t optional_count(Object json, std::string_view name);
+    std::vector<Record> records(Json json);
+    static std::vector<std::int64_t> offsets(Object parent, std::string_view name);
 
     /// The fields of a poll response for one key, collected from `records`, `hw`, `from`, `epoch`
     /// and `corrupt`.
@@ -109,22 +71,22 @@ private:
         std::vector<std::int64_t> corrupt;
         bool has_records = false;
     };
-    void read_poll(const json_fields::Json& json);
-    void read_poll_mop(const json_fields::Json& mop, std::uint32_t number);
-    void read_group_op(const json_fields::Json& json, std::string_view f);
-    TextId optional_name(const json_fields::Json& json, const JsonKey& name);
-    std::vector<KeyOffset> key_offsets(const json_fields::Json& json, OpKind kind);
-    void read_drain(const json_fields::Json& json, std::string_view f);
-    std::uint32_t node(const json_fields::Json& json) const;
-    static Disk disk(const json_fields::Json& json);
-    KeyId optional_key(const json_fields::Json& json);
-    void read_sim_op(const json_fields::Json& json, std::string_view f);
+    void read_poll(Object json);
+    void read_poll_mop(Object mop, std::uint32_t number);
+    void read_group_op(Object json, std::string_view f);
+    TextId optional_name(Object json, std::string_view name);
+    std::vector<KeyOffset> key_offsets(Object json, OpKind kind);
+    void read_drain(Object json, std::string_view f);
+    std::uint32_t node(Object json) const;
+    static Disk disk(Object json);
+    KeyId optional_key(Object json);
+    void read_sim_op(Object json, std::string_view f);
 
     /// An `end` op without a string `key` and an integer `end` is stored as an ignored op, not
     /// refused.
-    void read_end(const json_fields::Json& json);
-    static std::vector<std::uint32_t> nodes(const json_fields::Json& json);
-    void read_replica(const json_fields::Json& json);
+    void read_end(Object json);
+    static std::vector<std::uint32_t> nodes(Object json);
+    void read_replica(Object json);
 
     std::string file_;
     Sends sends_;
@@ -139,13 +101,9 @@ private:
     bool has_header_ = false;
     bool transactional_ = false;
     // State of the op being read.
-    FlatJson document_;
-    // The fast path scans several lines ahead, so that the cache misses of their values overlap.
-    std::array<PlainOp, 16> scanned_;
+    simdjson::dom::parser parser_;
     std::vector<SendMop> mops_;
-    std::vector<Record> records_;
     OpType type_ = OpType::info;
-    KeyId last_key_ = no_key;
     ProcessId process_ = 0;
     std::int64_t time_ = absent;
 };

@@ -2,7 +2,7 @@
 // that its invocation and completion pair up (J2).
 #pragma once
 
-#include "reports/history/history.h"
+#include "reports/history.h"
 #include "reports/history/pairing.h"
 
 #include <optional>

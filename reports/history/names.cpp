@@ -1,14 +1,13 @@
 // Interning: an open-addressing table for texts, arrays indexed by sequence for messages.
 #include "reports/history/names.h"
 
+#include "broker_core/base/hash.h"
 #include "reports/history/decimal.h"
-#include "reports/history/short_text.h"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <array>
-#include <bit>
 
 namespace brokersim::reports {
 
@@ -16,49 +15,9 @@ namespace {
 
 constexpr ProcessId no_process = std::numeric_limits<ProcessId>::max();
 
-/// Multiplies by a constant and XORs both halves, so that every input bit affects the low bits.
-std::uint64_t scramble(std::uint64_t word) {
-    __uint128_t const product = __uint128_t{word} * 0x9e3779b97f4a7c15ULL;
-    return static_cast<std::uint64_t>(product) ^ static_cast<std::uint64_t>(product >> 64U);
-}
-
-/// Hashes eight bytes at a time; the last word may overlap the one before. Ids do not depend on the
-/// hash.
-[[gnu::always_inline]] inline std::uint32_t hash_of(std::string_view text) {
-    std::uint64_t state = text.size();
-    if (text.size() < word_bytes) {
-        return static_cast<std::uint32_t>(scramble(scramble(state ^ word_of(text))));
-    }
-    std::size_t const last = text.size() - word_bytes;
-    for (std::size_t i = 0; i < last; i += word_bytes) {
-        state = scramble(state ^ word_at(&text[i]));
-    }
-    return static_cast<std::uint32_t>(scramble(scramble(state ^ word_at(&text[last]))));
-}
-
-/// The number of digits at the end of a text.
-[[gnu::always_inline]] inline std::size_t trailing_digits(std::string_view text) {
-    if (text.size() >= word_bytes) {
-        if (std::uint64_t const ends = non_digits(word_at(&text[text.size() - word_bytes]))) {
-            return static_cast<unsigned>(std::countl_zero(ends)) / 8;
-        }
-    }
-    std::size_t count = 0;
-    while (count < text.size() && is_digit(text[text.size() - 1 - count])) {
-        ++count;
-    }
-    return count;
-}
-
-/// Like parse_decimal(), for the last `digits` characters of the text.
-[[gnu::always_inline]] inline std::optional<std::int64_t> trailing_number(std::string_view text,
-                                                                          std::size_t digits) {
-    if (digits == 0 || digits > word_bytes || text.size() < word_bytes ||
-        text[text.size() - digits] == '0') {
-        return parse_decimal(text.substr(text.size() - digits), INT64_MAX);
-    }
-    std::uint64_t const word = word_at(&text[text.size() - word_bytes]) >> (64 - 8 * digits);
-    return static_cast<std::int64_t>(value_of_digits(word, static_cast<unsigned>(digits)));
+/// Ids do not depend on the hash.
+std::uint32_t hash_of(std::string_view text) {
+    return static_cast<std::uint32_t>(broker::hash_bytes(broker::as_bytes(text)));
 }
 
 ProcessId& entry_of(std::vector<ProcessId>& ids, std::size_t index) {
@@ -75,7 +34,7 @@ ProcessId& entry_of(std::vector<ProcessId>& ids, std::size_t index) {
     std::size_t const mask = table_.size() - 1;
     for (std::size_t place = hash & mask;; place = (place + 1) & mask) {
         Slot const slot = table_[place];
-        if (slot.id == missing || (slot.hash == hash && is_same_text(this->text(slot.id), text))) {
+        if (slot.id == missing || (slot.hash == hash && this->text(slot.id) == text)) {
             return place;
         }
     }
@@ -83,13 +42,6 @@ ProcessId& entry_of(std::vector<ProcessId>& ids, std::size_t index) {
 
 TextId Texts::find(std::string_view text) const {
     return table_.empty() ? missing : table_[place_of(text, hash_of(text))].id;
-}
-
-void Texts::prefetch(std::string_view text) const {
-    if (!table_.empty()) {
-        __builtin_prefetch(&table_[hash_of(text) & (table_.size() - 1)]);
-        asm volatile("");  // keeps g++ from dropping calls of this function as having no effect
-    }
 }
 
 TextId Texts::intern(std::string_view text) {
@@ -135,19 +87,14 @@ Names::Names() {
     process("sim");
 }
 
-[[gnu::flatten, gnu::noinline]] ValueId Names::value(std::string_view text) {
-    std::size_t const digits = trailing_digits(text);
-    std::string_view const prefix{text.data(), text.size() - digits};
-    if (prefix.ends_with('/')) {
-        if (auto const sequence = trailing_number(text, digits)) {
-            if (last_prefix_ == Texts::missing ||
-                !is_same_text(prefixes_.text(last_prefix_), prefix)) {
-                TextId const known = prefixes_.find(prefix);
-                last_prefix_ = known != Texts::missing ? known : add_prefix(prefix);
-            }
-            if (last_prefix_ != Texts::missing) {
-                return in_lane(lane_of_prefix_[last_prefix_], *sequence, Kind::message);
-            }
+ValueId Names::value(std::string_view text) {
+    std::string_view const prefix = text.substr(0, text.rfind('/') + 1);
+    if (auto const sequence = parse_decimal(text.substr(prefix.size()), INT64_MAX);
+        sequence && !prefix.empty()) {
+        TextId known = prefixes_.find(prefix);
+        known = known != Texts::missing ? known : add_prefix(prefix);
+        if (known != Texts::missing) {
+            return in_lane(lane_of_prefix_[known], *sequence, Kind::message);
         }
     }
     TextId const id = value_texts_.intern(text);

@@ -33,8 +33,6 @@ public:
     TextId intern(std::string_view text);
     /// `missing` if the text was never interned.
     [[nodiscard]] TextId find(std::string_view text) const;
-    /// Prefetches the hash slot of a text that will soon be interned.
-    void prefetch(std::string_view text) const;
     /// The view stays valid until the next intern().
     [[nodiscard]] std::string_view text(TextId id) const {
         return {arena_.data() + begins_[id], begins_[id + 1] - begins_[id]};
@@ -80,8 +78,6 @@ public:
     ProcessId process(std::int64_t number);
     ProcessId process(std::string_view text);
     TextId text(std::string_view text) { return texts_.intern(text); }
-    /// Call this a few values before value(), so that the cache misses of the look-ups overlap.
-    void prefetch_value(std::string_view text) const { value_texts_.prefetch(text); }
 
     /// The processes that are not clients.
     static constexpr ProcessId drain = 0;
@@ -153,7 +149,6 @@ private:
     std::map<std::pair<RunId, std::uint32_t>, std::uint32_t> lane_ids_;
     std::uint32_t last_lane_ = 0;
     Texts prefixes_;  // the RUN/CLIENT/ prefixes of message names
-    TextId last_prefix_ = Texts::missing;
     std::vector<std::uint32_t> lane_of_prefix_;
     Texts far_;  // interns (lane, number) as bytes, for numbers too sparse for Lane::ids
     std::vector<ValueId> value_of_far_;

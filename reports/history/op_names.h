@@ -1,7 +1,7 @@
 // The words of brokersim-history/1 for the type and the kind of an op.
 #pragma once
 
-#include "reports/history/history.h"
+#include "reports/history.h"
 
 #include <array>
 #include <string_view>

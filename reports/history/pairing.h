@@ -6,7 +6,7 @@
 // keeps this linear, however many sends a process has in flight.
 #pragma once
 
-#include "reports/history/history.h"
+#include "reports/history.h"
 
 #include <cstdint>
 #include <limits>

@@ -1,7 +1,7 @@
 // The fields of a send, from its invocation and its completion (J3, J4).
 #pragma once
 
-#include "reports/history/history.h"
+#include "reports/history.h"
 
 namespace brokersim::reports {
 

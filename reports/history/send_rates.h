@@ -1,7 +1,7 @@
 // Throughput and latency of the producers, in equal slices of a run's time.
 #pragma once
 
-#include "reports/history/history.h"
+#include "reports/history.h"
 
 #include <cstdint>
 #include <vector>

@@ -4,7 +4,7 @@
 // that, it reports duplicates and gaps in a correct log.
 #pragma once
 
-#include "reports/history/history.h"
+#include "reports/history.h"
 
 namespace brokersim::reports {
 

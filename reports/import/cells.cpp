@@ -3,7 +3,7 @@
 #include "reports/import/cells.h"
 
 #include "files/alike.h"
-#include "reports/history/history.h"
+#include "reports/history.h"
 #include "reports/import/table.h"
 
 #include <algorithm>

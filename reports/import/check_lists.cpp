@@ -2,7 +2,6 @@
 #include "reports/import/check_lists.h"
 
 #include "broker_core/base/append_text.h"
-#include "files/alike.h"
 #include "files/escape.h"
 #include "files/installation.h"
 #include "files/text_input.h"
@@ -162,12 +161,20 @@ std::string list_report(const ListCheck& check, const ListVerdict& verdict) {
                        : "");
 }
 
-std::expected<std::string, std::string> text_of(const std::string& path) {
+std::expected<std::string, std::string> text_of(const ListArgument& list) {
+    const std::string& path = list.path;
     auto text = (path == "-" ? read_text(std::cin) : read_text(path)).transform([](Text read) {
         return std::move(read.text);
     });
     if (text && std::ranges::count(*text, '\n') > std::ptrdiff_t{list_lines_max}) {
         return std::unexpected{fmt::format("it has more than {} lines", list_lines_max)};
+    }
+    // Two archives would be judged as lists of arbitrary bytes.
+    constexpr std::size_t head_bytes = 4096;
+    if (text && list.format.name.empty() && text->find('\0') < head_bytes) {
+        return std::unexpected{
+            "it has NUL bytes: unpack it, or convert it to UTF-8. If they belong to the messages, "
+            "name its format"};
     }
     return text;
 }
@@ -177,8 +184,8 @@ int check_files(const ListCheck& check, CheckOutput output, std::ostream& out, s
         err << "only one of the two lists can be standard input\n";
         return exit_cannot_judge;
     }
-    auto const sent = text_of(check.sent.path);
-    auto const received = sent ? text_of(check.received.path) : sent;
+    auto const sent = text_of(check.sent);
+    auto const received = sent ? text_of(check.received) : sent;
     if (!received) {
         err << visible(sent ? check.received.path : check.sent.path) << ": " << received.error()
             << '\n';

@@ -4,10 +4,10 @@
 // judge_lists() judges their messages. Where that would rest on a guess, it asks (questions.h).
 #pragma once
 
+#include "reports/check.h"
+#include "reports/finding.h"
 #include "reports/import/formats.h"
 #include "reports/import/messages.h"
-#include "reports/judge/check.h"
-#include "reports/judge/finding.h"
 
 #include <iosfwd>
 

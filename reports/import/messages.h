@@ -1,7 +1,7 @@
 // The messages of both lists, each with its partition and offset where the lists give them.
 #pragma once
 
-#include "reports/history/history.h"
+#include "reports/history.h"
 #include "reports/import/columns.h"
 
 #include <span>

@@ -3,7 +3,7 @@
 // A JSON library would parse and rewrite a nested payload. These readers only find its end, so it
 // keeps its bytes, and its depth costs no stack.
 #include "files/alike.h"
-#include "files/encoding.h"
+#include "files/glib.h"
 #include "reports/import/formats.h"
 
 #include <algorithm>
@@ -128,7 +128,9 @@ std::string_view decode_string(Table& table, std::string_view literal) {
                 rest.remove_prefix(2);
                 code = 0x10000 + ((code & 0x3ffU) << 10U) + (take_hex(rest, 4) & 0x3ffU);
             }
-            append_utf8(text, code);
+            std::array<char, 6> bytes{};
+            text.append(bytes.data(),
+                        static_cast<std::size_t>(g_unichar_to_utf8(code, bytes.data())));
         } else {
             text += is_one_of(kind, letters) ? "\b\f\n\r\t"[letters.find(kind)] : kind;
         }

@@ -1,7 +1,7 @@
 // Stores cells by column, and skips the status lines that tools print between their records.
 #include "reports/import/table.h"
 
-#include "files/alike.h"
+#include "files/escape.h"
 
 #include <algorithm>
 #include <numeric>

@@ -6,7 +6,7 @@
 //     explains it. Without offsets it may also have been delivered twice.
 #include "reports/history/equal_payloads.h"
 #include "reports/import/questions.h"
-#include "reports/judge/judge.h"
+#include "reports/judge.h"
 
 #include <fmt/format.h>
 

@@ -1,5 +1,5 @@
 brokersim_library(brokersim_judge brokersim::judge
-    SOURCES check.cpp check_counts.cpp check_text.cpp doubt.cpp final_reads.cpp finding.cpp
+    SOURCES check_counts.cpp check_text.cpp final_reads.cpp finding.cpp
             group_account.cpp group_offsets.cpp group_report.cpp group_roster.cpp
             judge_generations.cpp judge_groups.cpp offset_register.cpp readable_logs.cpp
             record_fates.cpp
@@ -8,3 +8,6 @@ brokersim_library(brokersim_judge brokersim::judge
             judge_notes.cpp judge_offsets.cpp judge_order.cpp judge_producers.cpp judge_replicas.cpp
             judge_tables.cpp judge_unknown.cpp matching.cpp packed_findings.cpp trust.cpp
     LINK brokersim::history)
+brokersim_library(brokersim_check brokersim::check
+    SOURCES check.cpp doubt.cpp
+    LINK brokersim::judge brokersim::history_reader)

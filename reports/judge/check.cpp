@@ -1,12 +1,12 @@
 // Reads, judges and prints a history, and turns every kind of failure into an exit code.
-#include "reports/judge/check.h"
+#include "reports/check.h"
 
 #include "reports/history/history_json.h"
 #include "reports/history/unknowns.h"
+#include "reports/judge.h"
 #include "reports/judge/check_exit.h"
 #include "reports/judge/doubt.h"
 #include "reports/judge/final_reads.h"
-#include "reports/judge/judge.h"
 
 #include <fmt/format.h>
 

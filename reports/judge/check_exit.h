@@ -1,7 +1,7 @@
 // The exit codes of `brokersim check`, for histories and for lists of sent and received messages.
 #pragma once
 
-#include "reports/judge/finding.h"
+#include "reports/finding.h"
 
 #include <functional>
 #include <string>

@@ -1,8 +1,8 @@
 // The text of `brokersim check`: a sentence per code, the records read, and the sums.
 #include "broker_core/base/append_text.h"
-#include "files/alike.h"
+#include "files/escape.h"
 #include "files/installation.h"
-#include "reports/judge/check.h"
+#include "reports/check.h"
 #include "reports/judge/group_report.h"
 
 #include <fmt/format.h>

@@ -1,7 +1,7 @@
 // ConsumerPositions: the last offset that each consumer received, per process and key (J13).
 #pragma once
 
-#include "reports/history/history.h"
+#include "reports/history.h"
 
 #include <algorithm>
 #include <vector>

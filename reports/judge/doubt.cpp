@@ -2,6 +2,7 @@
 #include "reports/judge/doubt.h"
 
 #include "files/alike.h"
+#include "files/escape.h"
 #include "reports/history/unknowns.h"
 
 #include <fmt/format.h>

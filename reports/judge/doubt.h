@@ -1,8 +1,8 @@
 // Tells the user where gaps in a recording weaken its verdict, and how to record what is missing.
 #pragma once
 
-#include "reports/history/history.h"
-#include "reports/judge/finding.h"
+#include "reports/finding.h"
+#include "reports/history.h"
 
 #include <string>
 

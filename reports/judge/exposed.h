@@ -2,7 +2,7 @@
 // They are collected during one walk over the history.
 #pragma once
 
-#include "reports/history/history.h"
+#include "reports/history.h"
 
 #include <algorithm>
 #include <cstdint>

@@ -1,7 +1,7 @@
 // Finds the keys whose final read failed, found no partition, or was never tried.
 #include "reports/judge/final_reads.h"
 
-#include "files/alike.h"
+#include "files/escape.h"
 
 #include <fmt/core.h>
 

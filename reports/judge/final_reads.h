@@ -2,7 +2,7 @@
 // last poll.
 #pragma once
 
-#include "reports/history/history.h"
+#include "reports/history.h"
 
 #include <string>
 

@@ -1,5 +1,5 @@
 // Names of findings and their JSON form.
-#include "reports/judge/finding.h"
+#include "reports/finding.h"
 
 #include "broker_core/base/append_text.h"
 #include "reports/judge/group_report.h"

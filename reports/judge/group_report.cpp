@@ -2,7 +2,7 @@
 #include "reports/judge/group_report.h"
 
 #include "broker_core/base/append_text.h"
-#include "files/alike.h"
+#include "files/escape.h"
 
 #include <fmt/format.h>
 

@@ -1,7 +1,7 @@
 // The accounts of consumer groups, as text and as JSON.
 #pragma once
 
-#include "reports/judge/finding.h"
+#include "reports/finding.h"
 
 #include <span>
 #include <string>

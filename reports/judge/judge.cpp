@@ -1,5 +1,5 @@
 // The judge: builds the tables, applies every rule, balances the sums, and sets the verdict.
-#include "reports/judge/judge.h"
+#include "reports/judge.h"
 
 #include "reports/judge/final_reads.h"
 #include "reports/judge/judge_rules.h"

@@ -1,7 +1,7 @@
 // Every rule of the judge as a function that adds its findings, and the class that collects them.
 #pragma once
 
-#include "reports/judge/finding.h"
+#include "reports/finding.h"
 #include "reports/judge/judge_tables.h"
 #include "reports/judge/packed_findings.h"
 

@@ -4,7 +4,7 @@
 // each code. The encoding preserves order: rows compare bytewise as their findings do.
 #pragma once
 
-#include "reports/judge/finding.h"
+#include "reports/finding.h"
 
 #include <array>
 #include <cstddef>

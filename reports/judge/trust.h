@@ -6,8 +6,8 @@
 // 62 missing, which is possible only if it read at least 33 ids that the run never sent.
 #pragma once
 
-#include "reports/history/history.h"
-#include "reports/judge/finding.h"
+#include "reports/finding.h"
+#include "reports/history.h"
 
 #include <cstdint>
 #include <string>

@@ -31,7 +31,7 @@
 // Source: jepsen-io/jepsen, jepsen.tests.kafka (operations) and jepsen.history (pairs, processes).
 #pragma once
 
-#include "reports/history/history.h"
+#include "reports/history.h"
 
 #include <string>
 

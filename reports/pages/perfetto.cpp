@@ -2,7 +2,7 @@
 #include "reports/pages/perfetto.h"
 
 #include "reports/diagnosis/group_explanation.h"
-#include "reports/judge/finding.h"
+#include "reports/finding.h"
 
 #include <fmt/core.h>
 

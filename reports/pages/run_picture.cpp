@@ -5,8 +5,8 @@
 #include "files/escape.h"
 #include "picture_files.inc"
 #include "reports/diagnosis/group_explanation.h"
+#include "reports/finding.h"
 #include "reports/history/op_names.h"
-#include "reports/judge/finding.h"
 
 #include <fmt/format.h>
 

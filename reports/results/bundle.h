@@ -61,8 +61,6 @@ struct Repro {
 
 /// Reformats JSON without whitespace, so that two texts can be compared.
 std::string canonical_json(std::string_view json);
-/// Removes a key from the workload of a Repro::scenario_json, which must have a workload.
-std::string without_workload_key(std::string_view scenario_json, const std::string& key);
 
 std::string to_json(const Repro& repro);
 /// Parses repro.json; comments are allowed. Fails on another version of the format, too. An error

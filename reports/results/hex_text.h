@@ -5,6 +5,7 @@
 
 #include <charconv>
 #include <cstdint>
+#include <optional>
 #include <string>
 
 namespace brokersim::reports {
@@ -13,12 +14,16 @@ inline std::string seed_text(std::uint64_t value) {
     return fmt::format("{:#x}", value);
 }
 
-/// Parses hexadecimal digits, with or without "0x"; 0 if there are none.
-inline std::uint64_t from_hex(const std::string& text) {
+inline std::string hash_text(std::uint64_t value) {
+    return fmt::format("{:016x}", value);
+}
+
+/// Parses hexadecimal digits, with or without "0x".
+inline std::optional<std::uint64_t> parse_hex(std::string_view text) {
+    text.remove_prefix(text.starts_with("0x") ? 2 : 0);
     std::uint64_t value = 0;
-    std::size_t const skip = text.starts_with("0x") ? 2 : 0;
-    std::from_chars(text.data() + skip, text.data() + text.size(), value, 16);
-    return value;
+    auto const [end, error] = std::from_chars(text.begin(), text.end(), value, 16);
+    return error == std::errc{} && end == text.end() ? std::optional{value} : std::nullopt;
 }
 
 }  // namespace brokersim::reports

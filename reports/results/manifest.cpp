@@ -1,17 +1,9 @@
 // Reads and writes the manifest of a campaign.
 #include "reports/results/manifest.h"
 
-#include "files/json_text.h"
-#include "reports/results/hex_text.h"
-
-#include <nlohmann/json.hpp>
+#include "reports/results/stored_members.h"
 
 namespace brokersim::reports {
-namespace {
-
-using Json = nlohmann::ordered_json;
-
-}  // namespace
 
 std::set<std::string> canary_hashes(const Manifest& manifest) {
     std::set<std::string> hashes;
@@ -23,126 +15,63 @@ std::set<std::string> canary_hashes(const Manifest& manifest) {
     return hashes;
 }
 
+void members(StoredMembers& json, CampaignScenario& one) {
+    json.required("name", one.name);
+    json.required("path", one.path);
+    json.required("hash", one.hash);
+    json.required("mutant", one.mutant);
+    json.required("expects", one.expects);
+    json.required("weight", one.weight);
+    json.required("seeds_first", one.seeds_first);
+    json.required("drawn", one.drawn);
+    json.required("sometimes", one.sometimes);
+    json.required("sometimes_after", one.sometimes_after);
+    json.optional("chunks_reserved", one.chunks_reserved);
+    json.optional("first_chunk", one.first_chunk);
+    json.sparse("system", one.system);
+    json.hex("listed_seeds", one.listed_seeds, seed_text);
+}
+
+void members(StoredMembers& json, Manifest& manifest) {
+    json.hex("campaign_seed", manifest.campaign_seed, seed_text);
+    json.required("seeds", manifest.seeds);
+    json.required("shard", manifest.shard);
+    json.required("shards", manifest.shards);
+    json.required("source", manifest.source);
+    json.required("commit", manifest.commit);
+    json.required("dirty", manifest.dirty);
+    json.required("build", manifest.build);
+    json.required("canaries", manifest.canaries);
+    json.optional("budget_ns", manifest.budget_ns);
+    json.optional("note", manifest.note);
+    json.optional("not_built", manifest.not_built);
+    json.optional("known", manifest.known);
+    json.optional("directory", manifest.directory);
+    json.optional("pins", manifest.pins);
+    json.list("scenarios", manifest.scenarios);
+    std::string search = manifest.is_guided ? "guided" : "";
+    json.sparse("search", search);
+    if (json.is_reading()) {
+        manifest.is_guided = search == "guided";
+    }
+    json.optional("since", manifest.since);
+    json.sparse("began", manifest.began);
+    json.sparse("previous", manifest.previous);
+    json.optional("only_new", manifest.only_new);
+    json.sparse("timeout_ns", manifest.timeout_ns);
+    json.sparse("memory_mib", manifest.memory_mib);
+}
+
 std::string to_json(const Manifest& manifest) {
-    Json scenarios = Json::array();
-    for (const CampaignScenario& one : manifest.scenarios) {
-        scenarios.push_back({{"name", one.name},
-                             {"path", one.path},
-                             {"hash", one.hash},
-                             {"mutant", one.mutant},
-                             {"expects", one.expects},
-                             {"weight", one.weight},
-                             {"seeds_first", one.seeds_first},
-                             {"drawn", one.drawn},
-                             {"sometimes", one.sometimes},
-                             {"sometimes_after", one.sometimes_after},
-                             {"chunks_reserved", one.chunks_reserved},
-                             {"first_chunk", one.first_chunk}});
-        if (!one.system.empty()) {
-            scenarios.back()["system"] = one.system;
-        }
-        for (std::uint64_t const seed : one.listed_seeds) {
-            scenarios.back()["listed_seeds"].push_back(seed_text(seed));
-        }
-    }
-    Json object = {{"v", 1},
-                   {"campaign_seed", seed_text(manifest.campaign_seed)},
-                   {"seeds", manifest.seeds},
-                   {"shard", manifest.shard},
-                   {"shards", manifest.shards},
-                   {"source", manifest.source},
-                   {"commit", manifest.commit},
-                   {"dirty", manifest.dirty},
-                   {"build", manifest.build},
-                   {"canaries", manifest.canaries},
-                   {"budget_ns", manifest.budget_ns},
-                   {"note", manifest.note},
-                   {"not_built", manifest.not_built},
-                   {"known", manifest.known},
-                   {"directory", manifest.directory},
-                   {"pins", manifest.pins},
-                   {"scenarios", scenarios}};
-    if (manifest.is_guided) {
-        object["search"] = "guided";
-        object["since"] = manifest.since;
-    }
-    if (!manifest.began.empty()) {
-        object["began"] = manifest.began;
-    }
-    if (!manifest.previous.empty()) {
-        object["previous"] = manifest.previous;
-        object["only_new"] = manifest.only_new;
-    }
-    if (manifest.timeout_ns) {
-        object["timeout_ns"] = *manifest.timeout_ns;
-    }
-    if (manifest.memory_mib) {
-        object["memory_mib"] = *manifest.memory_mib;
-    }
-    return object.dump(1, ' ', false, Json::error_handler_t::replace) + "\n";
+    return json_text(StoredMembers::write(manifest, {{"v", 1}}), 1) + "\n";
 }
 
 std::expected<Manifest, std::string> parse_manifest(std::string_view json) {
-    auto const read = parse_json(json);
-    if (!read) {
-        return std::unexpected(in_words(read.error(), json));
+    auto manifest = parse_stored(json).and_then(StoredMembers::read<Manifest>);
+    if (manifest && (manifest->shard >= manifest->shards || manifest->scenarios.empty())) {
+        return std::unexpected(std::string{" an invalid shard, or no scenario"});
     }
-    try {
-        const Json& object = *read;
-        Manifest manifest;
-        if (object.at("v").get<int>() != 1) {
-            return std::unexpected(
-                std::string{"this build does not know the version of the format"});
-        }
-        manifest.campaign_seed = from_hex(object.at("campaign_seed").get<std::string>());
-        manifest.seeds = object.at("seeds").get<std::uint64_t>();
-        manifest.shard = object.at("shard").get<std::uint32_t>();
-        manifest.shards = object.at("shards").get<std::uint32_t>();
-        manifest.source = object.at("source").get<std::string>();
-        manifest.commit = object.at("commit").get<std::string>();
-        manifest.dirty = object.at("dirty").get<bool>();
-        manifest.build = object.at("build").get<std::string>();
-        manifest.canaries = object.at("canaries").get<bool>();
-        manifest.budget_ns = object.value("budget_ns", std::int64_t{0});
-        manifest.note = object.value("note", std::string{});
-        manifest.not_built = object.value("not_built", std::uint64_t{0});
-        manifest.known = object.value("known", std::string{});
-        manifest.directory = object.value("directory", std::string{});
-        manifest.pins = object.value("pins", std::vector<std::string>{});
-        manifest.is_guided = object.value("search", std::string{}) == "guided";
-        manifest.since = object.value("since", std::string{});
-        manifest.began = object.value("began", std::string{});
-        manifest.previous = object.value("previous", std::string{});
-        manifest.only_new = object.value("only_new", false);
-        if (object.contains("timeout_ns")) {
-            manifest.timeout_ns = object.at("timeout_ns").get<std::int64_t>();
-        }
-        if (object.contains("memory_mib")) {
-            manifest.memory_mib = object.at("memory_mib").get<std::uint64_t>();
-        }
-        for (const Json& one : object.at("scenarios")) {
-            manifest.scenarios.push_back(CampaignScenario{
-                one.at("name").get<std::string>(), one.at("path").get<std::string>(),
-                one.at("hash").get<std::string>(), one.at("mutant").get<std::string>(),
-                one.at("expects").get<std::string>(), one.at("weight").get<std::uint64_t>(),
-                one.at("seeds_first").get<std::uint64_t>(), one.at("drawn").get<bool>(),
-                one.at("sometimes").get<std::vector<std::string>>(),
-                one.at("sometimes_after").get<std::uint64_t>(),
-                one.value("chunks_reserved", std::uint64_t{0})});
-            manifest.scenarios.back().first_chunk = one.value("first_chunk", std::uint64_t{0});
-            manifest.scenarios.back().system = one.value("system", "");
-            for (const std::string& seed : one.value("listed_seeds", std::vector<std::string>{})) {
-                manifest.scenarios.back().listed_seeds.push_back(from_hex(seed));
-            }
-        }
-        if (manifest.shards == 0 || manifest.shard >= manifest.shards ||
-            manifest.scenarios.empty()) {
-            return std::unexpected(std::string{"an invalid shard, or no scenario"});
-        }
-        return manifest;
-    } catch (const Json::exception& error) {
-        return std::unexpected(std::string{error.what()});
-    }
+    return manifest;
 }
 
 }  // namespace brokersim::reports

@@ -55,7 +55,7 @@ struct Manifest {
     bool dirty = false;
     std::string build;
     bool canaries = true;
-    std::int64_t budget_ns = 0;   // time limit of each shard; 0: none, or an older campaign
+    std::int64_t budget_ns = 0;   // time limit of each shard; 0: none
     std::string note;             // a caveat, such as the changed lines that it cannot measure
     std::uint64_t not_built = 0;  // scenarios left out, because their planted bugs are not built
     std::vector<CampaignScenario> scenarios;
@@ -63,13 +63,13 @@ struct Manifest {
     std::string known;
     std::optional<std::int64_t> timeout_ns;
     std::optional<std::uint64_t> memory_mib;
-    std::string directory;  // base of relative paths; empty in older campaigns
-    /// Pinned failures that the first shard must replay; empty in older campaigns.
+    std::string directory;  // base of relative paths; may be missing
+    /// Pinned failures that the first shard must replay; may be missing.
     std::vector<std::string> pins;
     // How the shard that wrote the manifest searches; --resume reuses them.
     bool is_guided = false;
     std::string since = {};  // a commit
-    std::string began = {};  // "2027-01-05T01:17:00Z"; empty in older campaigns
+    std::string began = {};  // "2027-01-05T01:17:00Z"; may be missing
     // The campaign to compare with, and whether its bugs are tolerated; --resume reuses them.
     std::string previous = {};
     bool only_new = false;

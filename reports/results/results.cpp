@@ -2,11 +2,7 @@
 #include "reports/results/results.h"
 
 #include "broker_core/base/hash.h"
-#include "files/json_text.h"
-#include "reports/results/hex_text.h"
-
-#include <fmt/core.h>
-#include <nlohmann/json.hpp>
+#include "reports/results/stored_members.h"
 
 #include <algorithm>
 #include <array>
@@ -19,17 +15,8 @@ constexpr std::array pin_outcomes = {"ok", "stale", "failed", "differs"};
 
 using Json = nlohmann::ordered_json;
 
-std::string line_of(const Json& object) {
-    return object.dump(-1, ' ', false, Json::error_handler_t::replace);
-}
-
 Json head(std::string_view type) {
     return Json{{"v", 1}, {"type", std::string{type}}};
-}
-
-FaultTally tally_of(const Json& counts) {
-    return FaultTally{counts.at(0).get<std::uint64_t>(), counts.at(1).get<std::uint64_t>(),
-                      counts.at(2).get<std::uint64_t>(), counts.at(3).get<std::uint64_t>()};
 }
 
 /// Merges numbers into an ascending list without duplicates.
@@ -42,99 +29,28 @@ void add_all(std::vector<std::uint32_t>& list, const std::vector<std::uint32_t>&
     }
 }
 
-Json checks_json(const CheckCounts& checks) {
-    Json object = Json::object();
+void checks_member(StoredMembers& json, CheckCounts& checks) {
+    Json by_id = Json::object();
     for (const CheckCount& one : checks) {
-        object[one.id] = one.times;
+        by_id[one.id] = one.times;
     }
-    return object;
+    json.optional("checks", by_id);
+    if (json.is_reading()) {
+        for (const auto& [id, times] : by_id.items()) {
+            checks.push_back({id, times});
+        }
+    }
 }
 
-CheckCounts checks_of(const Json& json) {
-    CheckCounts checks;
-    if (!json.contains("checks")) {
-        return checks;
+/// wall: whether the line has the real times, which differ between equal runs.
+template <class Result>
+std::string result_line(std::string_view type, const Result& result, bool wall = true) {
+    Json json = StoredMembers::write(result, head(type));
+    if (!wall) {
+        json.erase("wall_ns");
+        json.erase("cpu_ns");
     }
-    for (const auto& [id, times] : json.at("checks").items()) {
-        checks.push_back({id, times.get<std::uint64_t>()});
-    }
-    return checks;
-}
-
-SeedResult seed_of(const Json& json) {
-    SeedResult seed;
-    seed.scenario = json.at("scenario").get<std::string>();
-    seed.scenario_hash = json.at("scenario_hash").get<std::string>();
-    seed.mutant = json.value("mutant", "");
-    seed.k = json.value("k", std::uint64_t{0});
-    seed.seed = from_hex(json.at("seed").get<std::string>());
-    seed.verdict = json.at("verdict").get<std::string>();
-    seed.expected = json.value("expected", false);
-    seed.variation = json.value("variation", "");
-    seed.listed = json.value("listed", false);
-    seed.violated = json.at("violated").get<std::vector<std::string>>();
-    seed.signature = json.at("signature").get<std::string>();
-    seed.symptoms = json.value("symptoms", std::vector<std::string>{});
-    seed.resembles = json.value("resembles", std::vector<std::string>{});
-    seed.summary = json.value("summary", "");
-    seed.damage = json.value("damage", "");
-    seed.mechanism = json.value("mechanism", "");
-    seed.cpu_ns = json.value("cpu_ns", std::int64_t{0});
-    seed.trace_hash = from_hex(json.at("trace_hash").get<std::string>());
-    seed.events = json.at("events").get<std::uint64_t>();
-    seed.virtual_ns = json.at("virtual_ns").get<std::int64_t>();
-    seed.found_ns = json.value("found_ns", std::int64_t{0});
-    seed.wall_ns = json.value("wall_ns", std::int64_t{0});
-    seed.acked = json.value("acked", std::int64_t{0});
-    seed.asked = json.value("asked", std::uint64_t{0});
-    seed.never_sent = json.value("never_sent", std::uint64_t{0});
-    seed.lost_legally = json.value("lost_legally", std::uint64_t{0});
-    seed.is_excused = json.value("excused", false);
-    seed.lost = json.value("lost", std::int64_t{0});
-    seed.duplicated = json.value("duplicated", std::int64_t{0});
-    for (const auto& [kind, counts] : json.at("faults").items()) {
-        seed.faults[kind] = tally_of(counts);
-    }
-    seed.probes = json.at("probes").get<std::vector<std::uint32_t>>();
-    seed.checks = checks_of(json);
-    seed.sometimes = json.value("sometimes", std::vector<std::uint32_t>{});
-    return seed;
-}
-
-ChunkResult chunk_of(const Json& json) {
-    ChunkResult chunk;
-    chunk.scenario = json.at("scenario").get<std::string>();
-    chunk.scenario_hash = json.at("scenario_hash").get<std::string>();
-    chunk.mutant = json.at("mutant").get<std::string>();
-    chunk.chunk = json.at("chunk").get<std::uint64_t>();
-    chunk.seeds = json.at("seeds").get<std::uint64_t>();
-    chunk.passed = json.at("pass").get<std::uint64_t>();
-    chunk.failed = json.at("fail").get<std::uint64_t>();
-    chunk.voided = json.at("void").get<std::uint64_t>();
-    chunk.inconclusive = json.at("inconclusive").get<std::uint64_t>();
-    chunk.cut_off = json.value("cut_off", std::uint64_t{0});
-    chunk.listed = json.value("listed", std::uint64_t{0});
-    chunk.expected = json.at("expected").get<std::uint64_t>();
-    chunk.fold = from_hex(json.at("fold").get<std::string>());
-    chunk.events = json.at("events").get<std::uint64_t>();
-    chunk.virtual_ns = json.at("virtual_ns").get<std::int64_t>();
-    chunk.wall_ns = json.value("wall_ns", std::int64_t{0});
-    chunk.acked = json.at("acked").get<std::int64_t>();
-    chunk.asked = json.value("asked", std::uint64_t{0});
-    chunk.never_sent = json.value("never_sent", std::uint64_t{0});
-    chunk.lost_legally = json.value("lost_legally", std::uint64_t{0});
-    chunk.excused = json.value("excused", std::uint64_t{0});
-    for (const auto& [kind, sums] : json.at("faults").items()) {
-        chunk.faults[kind] =
-            FaultSums{tally_of(sums), sums.at(4).get<std::uint64_t>(),
-                      sums.at(5).get<std::uint64_t>(), sums.at(6).get<std::uint64_t>()};
-    }
-    chunk.probes = json.at("probes").get<std::vector<std::uint32_t>>();
-    chunk.probe_seeds = json.value("probe_seeds", std::vector<std::uint64_t>{});
-    chunk.cpu_ns = json.value("cpu_ns", std::int64_t{0});
-    chunk.checks = checks_of(json);
-    chunk.sometimes = json.value("sometimes", std::vector<std::uint32_t>{});
-    return chunk;
+    return json_text(json);
 }
 
 ReachedCode code_of(const Json& json) {
@@ -166,63 +82,61 @@ ReachedCode reached_of(const Json& json) {
 
 }  // namespace
 
+void to_json(Json& json, const FaultTally& tally) {
+    json = {tally.scheduled, tally.fired, tally.due, tally.effective};
+}
+
+void from_json(const Json& json, FaultTally& tally) {
+    tally = {json.at(0), json.at(1), json.at(2), json.at(3)};
+}
+
+void to_json(Json& json, const FaultSums& sums) {
+    json = sums.elements;
+    json.insert(json.end(), {sums.seeds, sums.seeds_due, sums.seeds_effective});
+}
+
+void from_json(const Json& json, FaultSums& sums) {
+    sums = {json.get<FaultTally>(), json.at(4), json.at(5), json.at(6)};
+}
+
+void members(StoredMembers& json, SeedResult& seed) {
+    json.required("scenario", seed.scenario);
+    json.required("scenario_hash", seed.scenario_hash);
+    json.optional("mutant", seed.mutant);
+    json.optional("k", seed.k);
+    json.hex("seed", seed.seed, seed_text);
+    json.sparse("variation", seed.variation);
+    json.required("verdict", seed.verdict);
+    json.optional("expected", seed.expected);
+    json.sparse("listed", seed.listed);
+    json.required("violated", seed.violated);
+    json.required("signature", seed.signature);
+    json.sparse("symptoms", seed.symptoms);
+    json.sparse("resembles", seed.resembles);
+    json.optional("summary", seed.summary);
+    json.sparse("damage", seed.damage);
+    json.sparse("mechanism", seed.mechanism);
+    json.hex("trace_hash", seed.trace_hash, hash_text);
+    json.required("events", seed.events);
+    json.required("virtual_ns", seed.virtual_ns);
+    json.sparse("found_ns", seed.found_ns);
+    json.optional("wall_ns", seed.wall_ns);
+    json.optional("cpu_ns", seed.cpu_ns);
+    json.optional("acked", seed.acked);
+    json.optional("asked", seed.asked);
+    json.optional("never_sent", seed.never_sent);
+    json.optional("lost_legally", seed.lost_legally);
+    json.sparse("excused", seed.is_excused);
+    json.optional("lost", seed.lost);
+    json.optional("duplicated", seed.duplicated);
+    json.required("faults", seed.faults);
+    json.required("probes", seed.probes);
+    checks_member(json, seed.checks);
+    json.optional("sometimes", seed.sometimes);
+}
+
 std::string to_json(const SeedResult& result, bool wall) {
-    Json json = head("seed");
-    json["scenario"] = result.scenario;
-    json["scenario_hash"] = result.scenario_hash;
-    json["mutant"] = result.mutant;
-    json["k"] = result.k;
-    json["seed"] = seed_text(result.seed);
-    if (!result.variation.empty()) {
-        json["variation"] = result.variation;
-    }
-    json["verdict"] = result.verdict;
-    json["expected"] = result.expected;
-    if (result.listed) {
-        json["listed"] = true;
-    }
-    json["violated"] = result.violated;
-    json["signature"] = result.signature;
-    if (!result.symptoms.empty()) {
-        json["symptoms"] = result.symptoms;
-    }
-    if (!result.resembles.empty()) {
-        json["resembles"] = result.resembles;
-    }
-    json["summary"] = result.summary;
-    if (!result.damage.empty()) {
-        json["damage"] = result.damage;
-    }
-    if (!result.mechanism.empty()) {
-        json["mechanism"] = result.mechanism;
-    }
-    json["trace_hash"] = fmt::format("{:016x}", result.trace_hash);
-    json["events"] = result.events;
-    json["virtual_ns"] = result.virtual_ns;
-    if (result.found_ns != 0) {
-        json["found_ns"] = result.found_ns;
-    }
-    if (wall) {
-        json["wall_ns"] = result.wall_ns;
-        json["cpu_ns"] = result.cpu_ns;
-    }
-    json["acked"] = result.acked;
-    json["asked"] = result.asked;
-    json["never_sent"] = result.never_sent;
-    json["lost_legally"] = result.lost_legally;
-    if (result.is_excused) {
-        json["excused"] = true;
-    }
-    json["lost"] = result.lost;
-    json["duplicated"] = result.duplicated;
-    json["faults"] = Json::object();
-    for (const auto& [kind, counts] : result.faults) {
-        json["faults"][kind] = {counts.scheduled, counts.fired, counts.due, counts.effective};
-    }
-    json["probes"] = result.probes;
-    json["checks"] = checks_json(result.checks);
-    json["sometimes"] = result.sometimes;
-    return line_of(json);
+    return result_line("seed", result, wall);
 }
 
 void FaultSums::add(const FaultTally& seed) {
@@ -289,71 +203,59 @@ void ChunkResult::add(const SeedResult& seed) {
     add_all(sometimes, seed.sometimes);
 }
 
+void members(StoredMembers& json, ChunkResult& chunk) {
+    json.required("scenario", chunk.scenario);
+    json.required("scenario_hash", chunk.scenario_hash);
+    json.required("mutant", chunk.mutant);
+    json.required("chunk", chunk.chunk);
+    json.required("seeds", chunk.seeds);
+    json.required("pass", chunk.passed);
+    json.required("fail", chunk.failed);
+    json.required("void", chunk.voided);
+    json.required("inconclusive", chunk.inconclusive);
+    json.sparse("cut_off", chunk.cut_off);
+    json.sparse("listed", chunk.listed);
+    json.required("expected", chunk.expected);
+    json.hex("fold", chunk.fold, hash_text);
+    json.required("events", chunk.events);
+    json.required("virtual_ns", chunk.virtual_ns);
+    json.optional("wall_ns", chunk.wall_ns);
+    json.optional("cpu_ns", chunk.cpu_ns);
+    json.required("acked", chunk.acked);
+    json.optional("asked", chunk.asked);
+    json.optional("never_sent", chunk.never_sent);
+    json.optional("lost_legally", chunk.lost_legally);
+    json.sparse("excused", chunk.excused);
+    json.required("faults", chunk.faults);
+    json.required("probes", chunk.probes);
+    json.sparse("probe_seeds", chunk.probe_seeds);
+    checks_member(json, chunk.checks);
+    json.optional("sometimes", chunk.sometimes);
+}
+
 std::string to_json(const ChunkResult& result, bool wall) {
-    Json json = head("chunk");
-    json["scenario"] = result.scenario;
-    json["scenario_hash"] = result.scenario_hash;
-    json["mutant"] = result.mutant;
-    json["chunk"] = result.chunk;
-    json["seeds"] = result.seeds;
-    json["pass"] = result.passed;
-    json["fail"] = result.failed;
-    json["void"] = result.voided;
-    json["inconclusive"] = result.inconclusive;
-    if (result.cut_off > 0) {
-        json["cut_off"] = result.cut_off;
-    }
-    if (result.listed > 0) {
-        json["listed"] = result.listed;
-    }
-    json["expected"] = result.expected;
-    json["fold"] = fmt::format("{:016x}", result.fold);
-    json["events"] = result.events;
-    json["virtual_ns"] = result.virtual_ns;
-    if (wall) {
-        json["wall_ns"] = result.wall_ns;
-        json["cpu_ns"] = result.cpu_ns;
-    }
-    json["acked"] = result.acked;
-    json["asked"] = result.asked;
-    json["never_sent"] = result.never_sent;
-    json["lost_legally"] = result.lost_legally;
-    if (result.excused > 0) {
-        json["excused"] = result.excused;
-    }
-    json["faults"] = Json::object();
-    for (const auto& [kind, sums] : result.faults) {
-        const FaultTally& all = sums.elements;
-        json["faults"][kind] = {all.scheduled,       all.fired,  all.due,
-                                all.effective,       sums.seeds, sums.seeds_due,
-                                sums.seeds_effective};
-    }
-    json["probes"] = result.probes;
-    if (!result.probe_seeds.empty()) {
-        json["probe_seeds"] = result.probe_seeds;
-    }
-    json["checks"] = checks_json(result.checks);
-    json["sometimes"] = result.sometimes;
-    return line_of(json);
+    return result_line("chunk", result, wall);
+}
+
+void members(StoredMembers& json, Recheck& recheck) {
+    json.required("chunk", recheck.chunk);
+    json.required("equal", recheck.equal);
+    json.optional("detail", recheck.detail);
 }
 
 std::string to_json(const Recheck& recheck) {
-    Json json = head("recheck");
-    json["chunk"] = recheck.chunk;
-    json["equal"] = recheck.equal;
-    json["detail"] = recheck.detail;
-    return line_of(json);
+    return result_line("recheck", recheck);
+}
+
+void members(StoredMembers& json, Trouble& trouble) {
+    json.required("scenario", trouble.scenario);
+    json.hex("seed", trouble.seed, seed_text);
+    json.optional("what", trouble.what);
+    json.sparse("chunk", trouble.chunk);
 }
 
 std::string to_json(const Trouble& trouble) {
-    Json json = head("trouble");
-    json["scenario"] = trouble.scenario;
-    json["seed"] = seed_text(trouble.seed);
-    json["what"] = trouble.what;
-    if (trouble.chunk) {
-        json["chunk"] = *trouble.chunk;
-    }
-    return line_of(json);
+    return result_line("trouble", trouble);
 }
 
 void add_pin(std::map<std::string, PinResult>& pins, const PinResult& pin) {
@@ -371,7 +273,7 @@ std::string to_json(const PinResult& pin) {
     json["path"] = pin.path;
     json["outcome"] = pin_outcomes.at(static_cast<std::size_t>(pin.outcome));
     json["text"] = pin.text;
-    return line_of(json);
+    return json_text(json);
 }
 
 std::string start_line(const Manifest& manifest, std::string_view host, std::int64_t pid,
@@ -385,7 +287,7 @@ std::string start_line(const Manifest& manifest, std::string_view host, std::int
     json["pid"] = pid;
     json["source"] = manifest.source;
     json["build"] = manifest.build;
-    return line_of(json);
+    return json_text(json);
 }
 
 std::string code_line(const ReachedCode& code) {
@@ -398,7 +300,7 @@ std::string code_line(const ReachedCode& code) {
             json["changed"][at.first].push_back(at.second);
         }
     }
-    return line_of(json);
+    return json_text(json);
 }
 
 std::string reached_line(std::int64_t elapsed_ns, const std::vector<FileAndLine>& lines) {
@@ -408,14 +310,14 @@ std::string reached_line(std::int64_t elapsed_ns, const std::vector<FileAndLine>
     for (const auto& [file, line] : lines) {
         json["lines"][file].push_back(line);
     }
-    return line_of(json);
+    return json_text(json);
 }
 
 std::string end_line(std::string_view reason, std::uint64_t seeds) {
     Json json = head("end");
     json["reason"] = std::string{reason};
     json["seeds"] = seeds;
-    return line_of(json);
+    return json_text(json);
 }
 
 ResultLine parse_result_line(std::string_view line) {
@@ -427,19 +329,13 @@ ResultLine parse_result_line(std::string_view line) {
         }
         std::string const type = json.at("type").get<std::string>();
         if (type == "seed") {
-            result.seed = seed_of(json);
+            result.seed = StoredMembers::read<SeedResult>(json).value();
         } else if (type == "chunk") {
-            result.chunk = chunk_of(json);
+            result.chunk = StoredMembers::read<ChunkResult>(json).value();
         } else if (type == "recheck") {
-            result.recheck = Recheck{json.at("chunk").get<std::uint64_t>(),
-                                     json.at("equal").get<bool>(), json.value("detail", "")};
+            result.recheck = StoredMembers::read<Recheck>(json).value();
         } else if (type == "trouble") {
-            result.trouble =
-                Trouble{json.at("scenario").get<std::string>(),
-                        from_hex(json.at("seed").get<std::string>()), json.value("what", "")};
-            if (json.contains("chunk")) {
-                result.trouble.chunk = json.at("chunk").get<std::uint64_t>();
-            }
+            result.trouble = StoredMembers::read<Trouble>(json).value();
         } else if (type == "pin") {
             auto const outcome = static_cast<std::size_t>(
                 std::ranges::find(pin_outcomes, json.at("outcome").get<std::string>()) -
@@ -462,6 +358,8 @@ ResultLine parse_result_line(std::string_view line) {
         }
         result.type = type;
     } catch (const Json::exception&) {
+        result = ResultLine{};
+    } catch (const std::bad_expected_access<std::string>&) {
         result = ResultLine{};
     }
     return result;

@@ -123,8 +123,8 @@ struct ChunkResult {
     std::vector<std::uint32_t> sometimes;
     std::uint64_t cut_off = 0;  // inconclusive seeds that hit the time limit
     std::uint64_t listed = 0;   // seeds that came from the scenario's own list
-    std::int64_t cpu_ns = 0;    // 0 in older campaigns
-    /// For each of `probes`, the number of seeds that reached it; empty in older campaigns.
+    std::int64_t cpu_ns = 0;    // 0: not measured
+    /// For each of `probes`, the number of seeds that reached it; may be missing.
     std::vector<std::uint64_t> probe_seeds = {};
     std::uint64_t lost_legally = 0;
     std::uint64_t excused = 0;  // seeds with SeedResult::is_excused
@@ -148,7 +148,7 @@ struct Trouble {
     std::string scenario;
     std::uint64_t seed = 0;
     std::string what;
-    std::optional<std::uint64_t> chunk = {};  // the seed's chunk; missing in older result files
+    std::optional<std::uint64_t> chunk = {};  // the seed's chunk; may be missing
 };
 std::string to_json(const Trouble& trouble);
 

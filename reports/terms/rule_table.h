@@ -327,7 +327,7 @@ RULE(b3, "B3", safety, "no_duplicates", "KIP-98",
      "The log has each sequence number of an idempotent producer once, in order, without a gap.",
      EntryRules)
 
-// NoPhantom: the judge, reports/judge/judge.h
+// NoPhantom: the judge, reports/judge.h
 // No message stands in the log that no client sent there, nor more often than it was sent.
 JUDGE_RULE("B4", safety, "no_duplicates no_phantoms", "",
      "No client reads a record that was never sent, or more copies than there were attempts.")
@@ -357,7 +357,7 @@ RULE(b7, "B7", safety, "no_reorder", "",
      "size limits.",
      FetchAnswers)
 
-// ProducerOrder: the judge, reports/judge/judge.h; in the committed log it is part of B3
+// ProducerOrder: the judge, reports/judge.h; in the committed log it is part of B3
 // Messages of one idempotent producer stand in the order in which it sent them.
 JUDGE_RULE("B8", safety, "no_reorder", "",
      "The records of one producer keep their order.")

@@ -1,4 +1,4 @@
-brokersim_library(brokersim_broker_faults brokersim::broker_faults SIM_HEADERS
+brokersim_library(brokersim_broker_faults brokersim::broker_faults NOT_IN_RUNS
     SOURCES damage.cpp damaged_places.cpp drill.cpp empty_disk.cpp forced_leader.cpp
             forced_reconfiguration.cpp lost_file.cpp make_fault.cpp members.cpp old_bytes.cpp
             requests.cpp topic_creation.cpp topic_deletion.cpp

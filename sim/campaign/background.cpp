@@ -71,8 +71,8 @@ std::map<std::string, std::string> find_probes() {
     std::map<std::string, std::string> places;
     for (const fs::path& source : sources) {
         TextInput input{source.string()};
-        std::size_t number = 1;
-        for (std::string line; std::getline(input, line); ++number) {
+        for (std::size_t number = 1; auto const next = input.next_line(); ++number) {
+            std::string const line{*next};
             if (line.find("count(") != std::string::npos) {
                 continue;  // it reads the counter
             }

@@ -292,23 +292,4 @@ ExitCode status_command(const std::string& folder, bool json) {
     return ExitCode::ok;
 }
 
-std::optional<std::int64_t> parse_budget(const std::string& text) {
-    std::int64_t number = 0;
-    const char* const end = text.data() + text.size();
-    auto const [at, bad] = std::from_chars(text.data(), end, number);
-    std::string const unit{at, end};
-    constexpr std::int64_t second = 1'000'000'000;
-    std::int64_t const factor = unit == "s"    ? second
-                                : unit == "m"  ? 60 * second
-                                : unit == "h"  ? 3600 * second
-                                : unit == "ms" ? second / 1000
-                                               : 0;
-    constexpr std::int64_t hours_max = 24 * 365;
-    if (bad != std::errc{} || factor == 0 || number <= 0 ||
-        number > hours_max * 3600 * second / factor) {
-        return std::nullopt;
-    }
-    return number * factor;
-}
-
 }  // namespace brokersim

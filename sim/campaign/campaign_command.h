@@ -43,7 +43,4 @@ ExitCode campaign_command(const CampaignCommand& command);
 /// Prints status.json of a running or finished campaign, from any machine that can read the folder.
 ExitCode status_command(const std::string& folder, bool json);
 
-/// Parses "90s", "10m" or "8h" to nanoseconds. Nothing if `text` is not a duration above 0.
-std::optional<std::int64_t> parse_budget(const std::string& text);
-
 }  // namespace brokersim

@@ -3,8 +3,8 @@
 
 #include "files/text_input.h"
 #include "files/write_file.h"
+#include "scenarios/parser.h"
 #include "scenarios/src/format/extends.h"
-#include "scenarios/src/load/parser.h"
 
 #include <fmt/format.h>
 

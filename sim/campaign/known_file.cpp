@@ -2,9 +2,9 @@
 #include "sim/campaign/known_file.h"
 
 #include "files/file_kind.h"
+#include "files/suggest.h"
 #include "files/text_input.h"
 #include "scenarios/src/syntax/json_reader.h"
-#include "scenarios/src/syntax/suggest.h"
 #include "sim/campaign/signature_form.h"
 #include "sim/harness/scenario_files.h"
 

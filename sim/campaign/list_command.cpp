@@ -2,7 +2,7 @@
 #include "sim/campaign/list_command.h"
 
 #include "files/varied_path.h"
-#include "scenarios/src/load/parser.h"
+#include "scenarios/parser.h"
 #include "sim/campaign/campaign_plan.h"
 #include "sim/campaign/corpus_folder.h"
 #include "sim/campaign/guided_search.h"

@@ -5,7 +5,6 @@
 #include "files/escape.h"
 #include "files/installation.h"
 #include "files/output.h"
-#include "files/reserved_space.h"
 #include "files/text_input.h"
 #include "files/varied_path.h"
 #include "files/write_file.h"
@@ -13,8 +12,8 @@
 #include "reports/pages/bug_card.h"
 #include "reports/pages/campaign_page.h"
 #include "reports/results/store.h"
-#include "scenarios/src/format/writer.h"
-#include "scenarios/src/load/parser.h"
+#include "scenarios/parser.h"
+#include "scenarios/writer.h"
 #include "sim/campaign/background.h"
 #include "sim/campaign/campaign_folder.h"
 #include "sim/campaign/campaign_pins.h"
@@ -67,7 +66,7 @@ void write_bare_bundle(const std::string& folder, const reports::Manifest& manif
     repro.dirty = manifest.dirty;
     repro.build = manifest.build;
     repro.mutant = seed.mutant;
-    for (const Element& element : draw_run(*outcome.scenario, seed.seed).plan) {
+    for (const Element& element : drawn_run(*outcome.scenario, seed.seed).plan) {
         repro.plan.push_back(reports::Repro::PlanElement{
             reports::canonical_json(write_element(element)), !element.scripted});
     }
@@ -378,23 +377,22 @@ namespace {
 
 using Page = std::pair<const char*, std::string>;  // name and text
 
-/// Writes the reports of a campaign, all or none. Returns what is wrong; empty: nothing.
+/// Writes the reports of a campaign, or none if they lack space. Returns what is wrong; empty:
+/// nothing.
 std::string write_reports(const files::path& folder, const std::vector<Page>& pages,
                           const reports::Merge& merge) {
-    std::vector<std::size_t> sizes;
+    std::uintmax_t needed_bytes = 0;
     for (const auto& [name, text] : pages) {
-        sizes.push_back(text.size());
+        needed_bytes += text.size();
     }
-    auto space = ReservedSpace::take(folder.string(), sizes);
-    if (!space) {
-        return space.error();
+    if (std::error_code unknown; files::space(folder, unknown).available < needed_bytes) {
+        return std::make_error_code(std::errc::no_space_on_device).message();
     }
     std::string wrong = reports::write_store((folder / "merged.sqlite").string(), merge);
     if (!wrong.empty()) {
         return wrong;
     }
     for (const auto& [name, text] : pages) {
-        space->give_back(text.size());
         if (auto const written = write_file((folder / name).string(), text); !written) {
             return fmt::format("{}: {}", name, written.error());
         }

@@ -1,12 +1,11 @@
-// Strips what copy and paste may have added to a signature, then looks up each of its parts.
+// Looks up each part of a signature.
 #include "sim/campaign/signature_form.h"
 
 #include "faults/fault.h"
-#include "files/alike.h"
-#include "files/encoding.h"
+#include "files/escape.h"
+#include "files/suggest.h"
 #include "reports/diagnosis/timeline.h"
 #include "scenarios/src/format/properties.h"
-#include "scenarios/src/syntax/suggest.h"
 
 #include <fmt/core.h>
 
@@ -15,22 +14,6 @@
 
 namespace brokersim {
 namespace {
-
-char lower(char c) {
-    return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
-}
-
-std::string lower_case(std::string text) {
-    std::transform(text.begin(), text.end(), text.begin(), lower);
-    return text;
-}
-
-std::string upper_case(std::string text) {
-    std::transform(text.begin(), text.end(), text.begin(), [](char c) {
-        return c >= 'a' && c <= 'z' ? static_cast<char>(c - 'a' + 'A') : c;
-    });
-    return text;
-}
 
 /// Every rule that a signature can begin with.
 std::vector<std::string> rules() {
@@ -60,59 +43,9 @@ std::vector<std::string> causes() {
 std::vector<std::string> faults() {
     std::vector<std::string> all = {
         "none",        "crash.process", "crash.power", "crash.serve_then_power",
-        "crash.mixed", "power"};  // older files have "power" for "crash.power"
+        "crash.mixed", "power"};  // stored files may have "power" for "crash.power"
     all.insert(all.end(), fault_kind_names.begin(), fault_kind_names.end());
     return all;
-}
-
-/// Maps a code point to its character in a signature (Unicode spaces to ' '); 0 if it is not
-/// allowed.
-char in_signature(char32_t code) {
-    bool const blank = code == '\t' || code == 0xa0 || (code >= 0x2000 && code <= 0x200a) ||
-                       code == 0x202f || code == 0x3000;
-    if (blank || code >= 0x80) {
-        return blank ? ' ' : '\0';
-    }
-    char const c = static_cast<char>(code);
-    bool const word = lower(c) >= 'a' && lower(c) <= 'z';
-    bool const digit = c >= '0' && c <= '9';
-    return word || digit || std::string_view{"_.-:/ "}.find(c) != std::string_view::npos ? c : '\0';
-}
-
-/// Removes spaces around the separators of a signature's parts.
-std::string without_blanks_at_signs(const std::string& text) {
-    auto const is_sign = [&](std::size_t at) {
-        return at < text.size() && (text[at] == '/' || text[at] == ':');
-    };
-    std::string made;
-    for (std::size_t at = 0; at < text.size(); ++at) {
-        if (text[at] != ' ' || !(is_sign(at + 1) || is_sign(at - 1))) {
-            made += text[at];
-        }
-    }
-    return made;
-}
-
-/// The signature without what pasting may have added: quotes, invisible characters, a label before
-/// it and remarks after it. Only a single blank may be inside, as in "ack sent".
-std::string bare(std::string_view text) {
-    std::string made;
-    for (std::size_t at = 0; at < text.size();) {
-        Character const one = character_at(text, at);
-        if (char const c = in_signature(one.code); c != '\0') {
-            made += c;
-        }
-        at += std::max<std::size_t>(one.size, 1);
-    }
-    constexpr std::string_view title = "signature";
-    std::size_t begin = made.find_first_not_of(' ');
-    if (begin != std::string::npos && made.substr(begin).starts_with(title)) {
-        begin = made.find_first_not_of(": ", begin + title.size());
-    }
-    made.erase(0, begin);
-    made.erase(std::min(made.find("  "), made.size()));
-    made.erase(made.find_last_not_of(" /.:") + 1);
-    return without_blanks_at_signs(made);
 }
 
 /// The parts of NAME:RULE/CAUSE/FAULT in their usual letter case.
@@ -171,7 +104,7 @@ std::optional<SignatureMistake> look_up(SignatureParts parts, std::string Signat
 }  // namespace
 
 std::optional<SignatureMistake> mistake_in_signature(const std::string& signature) {
-    std::optional<SignatureParts> const parts = parts_of(bare(signature));
+    std::optional<SignatureParts> const parts = parts_of(signature);
     if (!parts) {
         return SignatureMistake{
             fmt::format("\"{}\" is no whole signature: it has the parts RULE/CAUSE/FAULT, as "

@@ -13,7 +13,7 @@
 #include "sim/planted/mutant.h"
 #include "sim/planted/source_id.h"
 #include "sim/process/watched_process.h"
-#include "sim/run/run.h"
+#include "sim/run.h"
 #include "sim/search/searcher.h"
 
 #include <fmt/format.h>
@@ -77,9 +77,6 @@ public:
         std::istringstream words{line};
         std::string verb;
         words >> verb;
-        if (verb == "source") {
-            return code_of(answer(source_id().source));
-        }
         if (verb == "limit") {
             words >> limit_.cpu_ns;
             return ExitCode::ok;

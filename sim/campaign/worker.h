@@ -9,7 +9,6 @@
 //   search K SEED PATH            one run, whose own seed is SEED; answers its seed line
 //   try K SEED PATH               as "search", but with the bug and the checks of "measure"
 //   bundle PATH                   repeats the run of a bundle; answers its seed line
-//   source                        answers the source id
 //   limit NS                      sets the CPU time after which each later run is cut off
 //
 // brokersim-search precedes each seed line with the run's feedback (sim/search/feedback.h).

@@ -111,31 +111,31 @@ std::optional<AnswerParts> parts_of(protocol::ApiKey api, std::int16_t version,
     }
     switch (api) {
         case ApiKey::produce:
-            return reduced(decode_produce_response(body, version), by_partition);
+            return reduced(decode<ProduceResponse>(body, version), by_partition);
         case ApiKey::fetch:
-            return reduced(decode_fetch_response(body, version), by_partition);
+            return reduced(decode<FetchResponse>(body, version), by_partition);
         case ApiKey::list_offsets:
-            return reduced(decode_list_offsets_response(body, version), by_partition);
+            return reduced(decode<ListOffsetsResponse>(body, version), by_partition);
         case ApiKey::metadata:
-            return reduced(decode_metadata_response(body, version), of_metadata);
+            return reduced(decode<MetadataResponse>(body, version), of_metadata);
         case ApiKey::api_versions:
-            return reduced(decode_api_versions_response(body, version), of_versions);
+            return reduced(decode<ApiVersionsResponse>(body, version), of_versions);
         case ApiKey::create_topics:
-            return reduced(decode_create_topics_response(body, version), by_topic);
+            return reduced(decode<CreateTopicsResponse>(body, version), by_topic);
         case ApiKey::delete_topics:
-            return reduced(decode_delete_topics_response(body, version), by_topic);
+            return reduced(decode<DeleteTopicsResponse>(body, version), by_topic);
         case ApiKey::init_producer_id:
-            return reduced(decode_init_producer_id_response(body, version), of_error);
+            return reduced(decode<InitProducerIdResponse>(body, version), of_error);
         case ApiKey::describe_configs:
-            return reduced(decode_describe_configs_response(body, version), of_configs);
+            return reduced(decode<DescribeConfigsResponse>(body, version), of_configs);
         case ApiKey::create_partitions:
-            return reduced(decode_create_partitions_response(body, version), by_topic);
+            return reduced(decode<CreatePartitionsResponse>(body, version), by_topic);
         case ApiKey::alter_partition_reassignments:
-            return reduced(decode_alter_reassignments_response(body, version), by_partition);
+            return reduced(decode<AlterReassignmentsResponse>(body, version), by_partition);
         case ApiKey::list_partition_reassignments:
-            return reduced(decode_list_reassignments_response(body, version), of_moves);
+            return reduced(decode<ListReassignmentsResponse>(body, version), of_moves);
         case ApiKey::find_coordinator:
-            return reduced(decode_find_coordinator_response(body, version), of_error);
+            return reduced(decode<FindCoordinatorResponse>(body, version), of_error);
         case ApiKey::offset_commit:
         case ApiKey::offset_fetch:
         case ApiKey::join_group:

@@ -31,7 +31,7 @@ Bytes versions_request(const RequestTag& tag) {
 std::string missing_versions(ByteSpan body, const ClientVersions& versions) {
     using enum protocol::ApiKey;
     broker::Result<protocol::ApiVersionsResponse> const response =
-        protocol::decode_api_versions_response(body, versions.api_versions);
+        protocol::decode<protocol::ApiVersionsResponse>(body, versions.api_versions);
     if (!response || response->error != protocol::KafkaError::none) {
         return fmt::format("ApiVersions {}", versions.api_versions);
     }

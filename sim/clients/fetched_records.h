@@ -5,7 +5,7 @@
 
 #include "broker_core/base/bytes.h"
 #include "broker_core/partition/record_batch.h"
-#include "reports/history/history.h"
+#include "reports/history.h"
 #include "sim/clients/recorder.h"
 
 #include <cstdint>

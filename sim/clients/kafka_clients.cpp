@@ -1,8 +1,8 @@
 // Carries the frames and timers of the clients.
 #include "sim/clients/kafka_clients.h"
 
-#include "sim/engine/content_hash.h"
-#include "sim/engine/observer.h"
+#include "broker_core/base/hash.h"
+#include "sim/observer.h"
 
 namespace brokersim {
 
@@ -64,7 +64,7 @@ std::uint32_t KafkaClients::open(std::uint32_t client, std::uint32_t broker) {
 RequestTag* KafkaClients::send_request(std::uint32_t connection, const RequestTag& tag,
                                        Bytes frame) {
     Connections& connections = setting_.network.connections();
-    setting_.trace.fold(content_hash(frame));
+    setting_.trace.fold(broker::hash_bytes(frame));
     if (RunObserver* const observer = setting_.trace.observer()) {
         observer->on_request_sent(connection, connections.at(connection), tag, frame);
     }

@@ -4,6 +4,7 @@
 // checks, a mistake in the wire format would show only as a system that acknowledges nothing.
 #include "sim/clients/kafka_system.h"
 
+#include "broker_core/base/hash.h"
 #include "broker_core/protocol/api_versions.h"
 #include "broker_core/protocol/frame.h"
 #include "broker_core/protocol/init_producer_id.h"
@@ -12,9 +13,8 @@
 #include "sim/clients/batch_compression.h"
 #include "sim/clients/kafka_clients.h"
 #include "sim/clients/request_parts.h"
-#include "sim/engine/content_hash.h"
-#include "sim/engine/observer.h"
 #include "sim/kernel/system_nodes.h"
+#include "sim/observer.h"
 
 #include <fmt/core.h>
 
@@ -46,17 +46,18 @@ std::string flaw_of(ByteSpan body, const RequestTag& tag, const broker::Topics& 
     };
     switch (tag.kind) {
         case RequestKind::api_versions:
-            return unreadable(protocol::decode_api_versions_response(body, tag.version));
+            return unreadable(protocol::decode<protocol::ApiVersionsResponse>(body, tag.version));
         case RequestKind::metadata:
-            return unreadable(protocol::decode_metadata_response(body, tag.version));
+            return unreadable(protocol::decode<protocol::MetadataResponse>(body, tag.version));
         case RequestKind::init_producer_id:
-            return unreadable(protocol::decode_init_producer_id_response(body, tag.version));
+            return unreadable(
+                protocol::decode<protocol::InitProducerIdResponse>(body, tag.version));
         case RequestKind::list_offsets:
-            return incomplete(protocol::decode_list_offsets_response(body, tag.version));
+            return incomplete(protocol::decode<protocol::ListOffsetsResponse>(body, tag.version));
         case RequestKind::produce:
-            return incomplete(protocol::decode_produce_response(body, tag.version));
+            return incomplete(protocol::decode<protocol::ProduceResponse>(body, tag.version));
         case RequestKind::fetch:
-            return incomplete(protocol::decode_fetch_response(body, tag.version));
+            return incomplete(protocol::decode<protocol::FetchResponse>(body, tag.version));
         case RequestKind::admin:
         case RequestKind::group:
             break;  // a system has no such clients
@@ -291,7 +292,7 @@ bool KafkaSystem::check(SystemNode& node, const Connection& connection, ByteSpan
 
 void KafkaSystem::announce_acks(const SystemNode& node, const RequestTag& tag,
                                 ByteSpan payload) const {
-    auto const response = protocol::decode_produce_response(
+    auto const response = protocol::decode<protocol::ProduceResponse>(
         protocol::decode_response_frame(payload)->body, tag.version);
     for_each_part(tag, [&](const RequestTag& of, std::size_t) {
         if (part_about(response, topics_, of.partition)->error == protocol::KafkaError::none) {
@@ -315,7 +316,7 @@ void KafkaSystem::send_response(SystemNode& node, std::uint32_t id, Bytes frame)
     if (is_usable && tag.kind == RequestKind::produce) {
         announce_acks(node, tag, payload);
     }
-    run_.trace.fold(content_hash(frame));
+    run_.trace.fold(broker::hash_bytes(frame));
     run_.trace.line([&] { return fmt::format("n{} answers {}", node.id(), request_name(tag)); });
     if (RunObserver* const observer = run_.trace.observer()) {
         observer->on_answer_sent(node.id(), node.host.incarnation, id, tag, payload);

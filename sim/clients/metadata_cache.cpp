@@ -37,7 +37,7 @@ void MetadataCache::forget_leader_at(std::uint32_t broker) {
 
 bool MetadataCache::read(ByteSpan body, std::int16_t version) {
     broker::Result<protocol::MetadataResponse> const response =
-        protocol::decode_metadata_response(body, version);
+        protocol::decode<protocol::MetadataResponse>(body, version);
     if (!response) {
         return false;
     }

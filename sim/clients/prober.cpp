@@ -102,7 +102,7 @@ void Prober::answered(const Request& request, ByteSpan body) {
         return;
     }
     broker::Result<protocol::ListOffsetsResponse> const response =
-        protocol::decode_list_offsets_response(body, request.tag.version);
+        protocol::decode<protocol::ListOffsetsResponse>(body, request.tag.version);
     bool const is_readable =
         response && response->topics.size() == 1 && response->topics[0].partitions.size() == 1;
     if (is_readable && means_stale_leader(response->topics[0].partitions[0].error)) {

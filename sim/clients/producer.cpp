@@ -297,7 +297,7 @@ void Producer::answered(const Request& request, ByteSpan body) {
     if (request.tag.kind == RequestKind::init_producer_id) {
         pid_request_.is_asked = false;
         broker::Result<protocol::InitProducerIdResponse> const response =
-            protocol::decode_init_producer_id_response(body, request.tag.version);
+            protocol::decode<protocol::InitProducerIdResponse>(body, request.tag.version);
         if (response && response->error == KafkaError::none) {
             pid_ = response->producer_id.value();
             return;
@@ -307,7 +307,7 @@ void Producer::answered(const Request& request, ByteSpan body) {
         return;
     }
     broker::Result<protocol::ProduceResponse> const response =
-        protocol::decode_produce_response(body, request.tag.version);
+        protocol::decode<protocol::ProduceResponse>(body, request.tag.version);
     for_each_part(request.tag, [&](const RequestTag& tag, std::size_t) {
         on_part(tag, part_about(response, topics_, tag.partition));
     });

@@ -36,7 +36,7 @@
 #pragma once
 
 #include "broker_core/protocol/produce.h"
-#include "reports/history/history.h"
+#include "reports/history.h"
 #include "scenarios/src/format/run_config.h"
 #include "sim/clients/client.h"
 #include "sim/clients/partition_turns.h"

@@ -258,7 +258,7 @@ void Reader::answered(const Request& request, ByteSpan body) {
         return;
     }
     broker::Result<protocol::FetchResponse> const response =
-        protocol::decode_fetch_response(body, request.tag.version);
+        protocol::decode<protocol::FetchResponse>(body, request.tag.version);
     for_each_part(request.tag, [&](const RequestTag& tag, std::size_t place) {
         on_fetch(tag, place, part_about(response, topics_, tag.partition));
     });
@@ -279,7 +279,7 @@ void Reader::on_offset_answer(std::uint32_t index, ByteSpan body, std::int16_t v
         return;
     }
     broker::Result<protocol::ListOffsetsResponse> const response =
-        protocol::decode_list_offsets_response(body, version);
+        protocol::decode<protocol::ListOffsetsResponse>(body, version);
     const protocol::ListOffsetsPartitionResponse* const part = part_about(response, topics_, index);
     if (part != nullptr && part->error == KafkaError::none) {
         on_offset(index, part->offset.value());

@@ -8,7 +8,7 @@
 #pragma once
 
 #include "broker_core/protocol/fetch.h"
-#include "reports/history/history.h"
+#include "reports/history.h"
 #include "sim/clients/client.h"
 #include "sim/clients/fetch_queue.h"
 #include "sim/clients/fetched_records.h"

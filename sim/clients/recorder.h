@@ -3,7 +3,7 @@
 #pragma once
 
 #include "broker_core/broker/topics.h"
-#include "reports/history/history.h"
+#include "reports/history.h"
 #include "sim/clients/admin_call.h"
 #include "sim/clients/payload.h"
 #include "sim/clients/record_times.h"

@@ -7,7 +7,7 @@
 #include "broker_core/base/bytes.h"
 #include "broker_core/base/fifo.h"
 #include "broker_core/base/time.h"
-#include "reports/history/history.h"
+#include "reports/history.h"
 #include "scenarios/src/format/run_config.h"
 #include "sim/clients/recorder.h"
 

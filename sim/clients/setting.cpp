@@ -1,7 +1,7 @@
 // Records legal losses and leader changes in the history.
 #include "sim/clients/setting.h"
 
-#include "reports/history/history.h"
+#include "reports/history.h"
 
 namespace brokersim {
 

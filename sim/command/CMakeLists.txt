@@ -1,28 +1,32 @@
-brokersim_library(brokersim_commands brokersim::commands NOT_IN_RUNS SIM_HEADERS
-    SOURCES branches.cpp doc_command.cpp explain_command.cpp inevitable.cpp locate_command.cpp
-            replay_command.cpp replay_comparison.cpp replay_unseen.cpp report_command.cpp
-            run_command.cpp run_tally.cpp scenario_command.cpp seeds_ahead.cpp shrink_command.cpp
-            own_system.cpp system_module.cpp
-    LINK brokersim::campaign brokersim::locate)
-brokersim_library(brokersim_broker_commands brokersim::broker_commands NOT_IN_RUNS SIM_HEADERS
-    SOURCES enumerate_cluster.cpp enumerate_command.cpp enumeration_words.cpp
+brokersim_library(brokersim_run_command brokersim::run_command NOT_IN_RUNS
+    SOURCES command_line.cpp run_cli.cpp run_command.cpp run_tally.cpp seeds_ahead.cpp
+            system_module.cpp
+    LINK brokersim::harness)
+
+# The other commands for any system.
+brokersim_library(brokersim_commands brokersim::commands NOT_IN_RUNS
+    SOURCES branches.cpp campaign_cli.cpp check_cli.cpp completion.cpp doc_command.cpp
+            explain_command.cpp finding_cli.cpp general_cli.cpp inevitable.cpp locate_command.cpp
+            own_system.cpp replay_command.cpp replay_comparison.cpp replay_unseen.cpp
+            report_command.cpp scenario_cli.cpp scenario_command.cpp shrink_command.cpp
+    LINK brokersim::run_command brokersim::campaign brokersim::locate brokersim::import)
+
+# brokersim_program_code(NAME SOURCES... LINK libraries...): all of a program but the name of its
+# planted bug.
+function(brokersim_program_code name)
+    cmake_parse_arguments(ARG "" "" LINK ${ARGN})
+    add_library(${name} OBJECT ${ARG_UNPARSED_ARGUMENTS})
+    target_link_libraries(${name} PUBLIC ${ARG_LINK} brokersim::run_command brokersim::plain_broker
+        brokersim::run)
+    # A run allocates a few small blocks for each event. Sanitizers bring their own allocator.
+    # libstdc++ comes first, because mimalloc's operator new aborts instead of throwing bad_alloc.
+    if(NOT CMAKE_CXX_FLAGS MATCHES "-fsanitize")
+        target_link_libraries(${name} PUBLIC stdc++ ${MIMALLOC_LIBRARY})
+    endif()
+    brokersim_compile_fast(${name})
+    target_precompile_headers(${name} REUSE_FROM broker_base)
+endfunction()
+brokersim_program_code(brokersim_run_main run_only.cpp)
+brokersim_program_code(brokersim_main main.cpp enumerate_cli.cpp enumerate_cluster.cpp
+    enumerate_command.cpp enumeration_words.cpp live_cli.cpp mutants_cli.cpp
     LINK brokersim::commands brokersim::mutants brokersim::enumerate)
-
-# The command line for any system, as brokersim_add_system() links it.
-brokersim_library(brokersim_own_main brokersim::own_main NOT_IN_RUNS SIM_HEADERS
-    SOURCES campaign_cli.cpp check_cli.cpp completion.cpp finding_cli.cpp help_footers.cpp main.cpp
-            options.cpp out_option.cpp program.cpp scenario_cli.cpp seed_option.cpp
-    LINK brokersim::commands brokersim::gzip brokersim::import $<BUILD_INTERFACE:CLI11::CLI11>)
-
-# All of brokersim except the name of the planted bug.
-add_library(brokersim_main OBJECT broker_cli.cpp enumerate_cli.cpp live_cli.cpp mutants_cli.cpp)
-target_link_libraries(brokersim_main
-    PUBLIC brokersim::own_main brokersim::broker_commands brokersim::plain_broker)
-brokersim_compile_fast(brokersim_main)
-target_precompile_headers(brokersim_main REUSE_FROM brokersim_rules)
-if(NOT CMAKE_CXX_FLAGS MATCHES "-fsanitize")
-    target_sources(brokersim_main PRIVATE allocation.cpp)
-    # The benchmarks attribute its instructions by line tables.
-    set_source_files_properties(allocation.cpp PROPERTIES COMPILE_OPTIONS "-O2;-g1"
-        SKIP_PRECOMPILE_HEADERS ON SKIP_UNITY_BUILD_INCLUSION ON)
-endif()

@@ -7,7 +7,7 @@
 #include "sim/harness/event_log.h"
 #include "sim/harness/scenario_files.h"
 #include "sim/process/pool.h"
-#include "sim/run/run.h"
+#include "sim/run.h"
 
 #include <fmt/format.h>
 

@@ -1,12 +1,9 @@
 // Options of `check`, and the format of a history in short.
-#include "sim/command/check_cli.h"
-
 #include "files/installation.h"
 #include "files/output.h"
+#include "reports/check.h"
 #include "reports/import/check_lists.h"
-#include "reports/judge/check.h"
-
-#include <CLI/CLI.hpp>
+#include "sim/command/command_line.h"
 
 #include <iostream>
 #include <string>
@@ -60,87 +57,78 @@ struct ListWords {
 
 }  // namespace
 
-struct CheckWords {
-    explicit CheckWords(CLI::App& app)
-        : check_app{*app.add_subcommand(
-              "check", "judge what clients recorded: a history (JSON Lines), or two lists")} {
-        CLI::Option* const file =
-            check_app.add_option("history", history, "file, or - for standard input");
-        check_app.add_flag("--json", json, "one JSON object on stdout");
-        CLI::Option* const csv =
-            check_app
-                .add_option("--csv", lists,
-                            "SENT RECEIVED: the messages that were sent, with their answers, and "
-                            "those that were received")
-                ->expected(2)
-                ->excludes(file);
+void add_check_command(CommandLine& line) {
+    static std::string history;
+    static std::vector<std::string> lists;
+    static reports::lists::Assumptions known;
+    static ListWords sent{"--sent"};
+    static ListWords received{"--received"};
+    static bool json = false;
+    CLI::App& check_app =
+        line.add("check", "judge what clients recorded: a history (JSON Lines), or two lists", [] {
+            OutputStream out{json ? print_json : print_text};
+            auto const output = json ? reports::CheckOutput::json : reports::CheckOutput::text;
+            if (lists.empty()) {
+                if (history.empty()) {
+                    throw CLI::RequiredError("history");
+                }
+                return static_cast<ExitCode>(reports::run_check(history, output, out, std::cerr));
+            }
+            reports::lists::ListCheck const check{sent.parse(lists[0]), received.parse(lists[1]),
+                                                  known};
+            return static_cast<ExitCode>(
+                reports::lists::run_list_check(check, output, out, std::cerr));
+        });
+    CLI::Option* const file =
+        check_app.add_option("history", history, "file, or - for standard input");
+    check_app.add_flag("--json", json, "one JSON object on stdout");
+    CLI::Option* const csv =
         check_app
-            .add_flag("--complete", known.is_complete,
-                      "the second list has all that was ever written to the topic: what is missing "
-                      "there is lost")
-            ->needs(csv);
-        check_app
-            .add_flag("--idempotent", known.is_idempotent,
-                      "the producer was idempotent: no retry explains a copy")
-            ->needs(csv);
-        check_app
-            .add_flag("--compacted", known.is_compacted,
-                      "the topic is compacted: replaced records are not lost")
-            ->needs(csv);
-        check_app
-            .add_flag("--as-written", known.is_as_written,
-                      "no program changed the lists: messages that differ in letter case, accents "
-                      "or blanks are different messages")
-            ->needs(csv);
-        check_app
-            .add_flag("--read-committed", known.is_read_committed,
-                      "the consumer had isolation.level=read_committed: it must not get aborted "
-                      "messages")
-            ->needs(csv);
-        check_app
-            .add_option("--sent-format", sent.format,
-                        "the format of the first list, as named below")
-            ->needs(csv);
-        check_app
-            .add_option("--sent-columns", sent.columns,
-                        "its columns: value,topic,partition,offset,answer in their order, with - "
-                        "for others, or each as ROLE:NAME; answer=WORD names the answer that means "
-                        "stored")
-            ->needs(csv);
-        check_app.add_option("--received-format", received.format, "the format of the second list")
-            ->needs(csv);
-        check_app.add_option("--received-columns", received.columns, "its columns")->needs(csv);
-        check_app.footer(
-            format_help + reports::lists::formats_help() + "\n\n" + exit_help +
-            "\n\nEvery field of a history: " + shipped_path("docs/reference/history-format.md") +
-            "\nEvery format of a list: " + shipped_path("docs/reference/list-formats.md") +
-            "\nA recorder for kafka-python: " + shipped_path("reports/import/recorder.py"));
-    }
-
-    CLI::App& check_app;
-    std::string history;
-    std::vector<std::string> lists;
-    reports::lists::Assumptions known;
-    ListWords sent{"--sent"};
-    ListWords received{"--received"};
-    bool json = false;
-};
-
-CheckCli::CheckCli(CLI::App& app) : words_{std::make_unique<CheckWords>(app)} {}
-CheckCli::~CheckCli() = default;
-
-int CheckCli::run() const {
-    OutputStream out{words_->json ? print_json : print_text};
-    auto const output = words_->json ? reports::CheckOutput::json : reports::CheckOutput::text;
-    if (words_->lists.empty()) {
-        if (words_->history.empty()) {
-            throw CLI::RequiredError("history");
-        }
-        return reports::run_check(words_->history, output, out, std::cerr);
-    }
-    reports::lists::ListCheck const check{words_->sent.parse(words_->lists[0]),
-                                          words_->received.parse(words_->lists[1]), words_->known};
-    return reports::lists::run_list_check(check, output, out, std::cerr);
+            .add_option("--csv", lists,
+                        "SENT RECEIVED: the messages that were sent, with their answers, and "
+                        "those that were received")
+            ->expected(2)
+            ->excludes(file);
+    check_app
+        .add_flag("--complete", known.is_complete,
+                  "the second list has all that was ever written to the topic: what is missing "
+                  "there is lost")
+        ->needs(csv);
+    check_app
+        .add_flag("--idempotent", known.is_idempotent,
+                  "the producer was idempotent: no retry explains a copy")
+        ->needs(csv);
+    check_app
+        .add_flag("--compacted", known.is_compacted,
+                  "the topic is compacted: replaced records are not lost")
+        ->needs(csv);
+    check_app
+        .add_flag("--as-written", known.is_as_written,
+                  "no program changed the lists: messages that differ in letter case, accents "
+                  "or blanks are different messages")
+        ->needs(csv);
+    check_app
+        .add_flag("--read-committed", known.is_read_committed,
+                  "the consumer had isolation.level=read_committed: it must not get aborted "
+                  "messages")
+        ->needs(csv);
+    check_app
+        .add_option("--sent-format", sent.format, "the format of the first list, as named below")
+        ->needs(csv);
+    check_app
+        .add_option("--sent-columns", sent.columns,
+                    "its columns: value,topic,partition,offset,answer in their order, with - "
+                    "for others, or each as ROLE:NAME; answer=WORD names the answer that means "
+                    "stored")
+        ->needs(csv);
+    check_app.add_option("--received-format", received.format, "the format of the second list")
+        ->needs(csv);
+    check_app.add_option("--received-columns", received.columns, "its columns")->needs(csv);
+    check_app.footer(
+        format_help + reports::lists::formats_help() + "\n\n" + exit_help +
+        "\n\nEvery field of a history: " + shipped_path("docs/reference/history-format.md") +
+        "\nEvery format of a list: " + shipped_path("docs/reference/list-formats.md") +
+        "\nA recorder for kafka-python: " + shipped_path("reports/import/recorder.py"));
 }
 
 }  // namespace brokersim

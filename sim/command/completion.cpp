@@ -1,7 +1,6 @@
 // Collects commands and options in one table and renders it for bash, zsh and fish.
-#include "sim/command/completion.h"
-
 #include "scenarios/src/format/library.h"
+#include "sim/command/command_line.h"
 #include "sim/process/print.h"
 
 #include <CLI/CLI.hpp>
@@ -210,7 +209,7 @@ std::string scenario_names() {
 
 }  // namespace
 
-void add_completion(CLI::App& app) {
+void add_completion(CommandLine& app) {
     app.add_option_function<std::string>(
            "--completion",
            [&app](const std::string& shell) {

@@ -4,6 +4,7 @@
 #include "files/escape.h"
 #include "files/installation.h"
 #include "scenarios/src/format/library.h"
+#include "scenarios/src/format/run_config.h"
 #include "sim/command/enumerate_cluster.h"
 #include "sim/command/enumeration_words.h"
 #include "sim/engine/check_tripped.h"

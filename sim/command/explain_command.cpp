@@ -5,18 +5,19 @@
 #include "files/installation.h"
 #include "files/output.h"
 #include "files/text_input.h"
+#include "reports/check.h"
 #include "reports/diagnosis/explain.h"
 #include "reports/diagnosis/group_explanation.h"
 #include "reports/history/history_json.h"
-#include "reports/judge/check.h"
 #include "reports/judge/group_report.h"
 #include "reports/pages/jepsen.h"
 #include "reports/pages/perfetto.h"
 #include "reports/pages/shiviz.h"
+#include "reports/results/upgrade.h"
 #include "sim/harness/run_text.h"
 #include "sim/harness/scenario_files.h"
 #include "sim/harness/subject.h"
-#include "sim/run/run.h"
+#include "sim/run.h"
 
 #include <fmt/core.h>
 
@@ -30,7 +31,7 @@ ExitCode explain_run(const Subject& subject, const ExplainCommand& command) {
     reports::Timeline timeline;
     RunOptions options;
     options.timeline = &timeline;
-    options.excerpt = ExcerptOptions{subject.message_id(command.message)};
+    options.excerpt = ExcerptOptions{reports::upgrade_message_id(command.message)};
     options.full_report = true;
     options.find_needed_faults = command.message.empty();
     options.plan = subject.recorded_plan();
@@ -40,7 +41,7 @@ ExitCode explain_run(const Subject& subject, const ExplainCommand& command) {
                                    seed_text(subject.seed), name_of(result.verdict));
     if (!command.message.empty()) {
         std::optional<std::uint32_t> const message =
-            timeline.find(subject.message_id(command.message));
+            timeline.find(reports::upgrade_message_id(command.message));
         if (!message) {
             say(
                 fmt::format("brokersim: there is no message {} in this run. An id is "
@@ -137,7 +138,7 @@ ExitCode export_run(const Subject& subject, const ExportCommand& command) {
         std::vector<std::uint32_t> messages = result.diagnosis.messages;
         if (!command.message.empty()) {
             std::optional<std::uint32_t> const message =
-                timeline.find(subject.message_id(command.message));
+                timeline.find(reports::upgrade_message_id(command.message));
             if (!message) {
                 say(fmt::format("brokersim: there is no message {} in this run\n",
                                 command.message));

@@ -5,7 +5,7 @@
 #include "sim/harness/subject.h"
 #include "sim/process/exit_code.h"
 #include "sim/process/stop_signal.h"
-#include "sim/run/run.h"
+#include "sim/run.h"
 
 #include <cstdint>
 

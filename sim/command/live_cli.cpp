@@ -1,137 +1,84 @@
-// Options of `live`.
-#include "sim/command/live_cli.h"
-
-#include "files/installation.h"
-#include "sim/campaign/campaign_command.h"
-#include "sim/command/out_option.h"
-#include "sim/command/run_command.h"
-#include "sim/harness/scenario_files.h"
-#include "sim/process/own_executable.h"
-#include "sim/process/run_program.h"
-
-#include <CLI/CLI.hpp>
-#include <fmt/core.h>
+// Options of `live`, which brokersim and brokersim-live share.
+#include "sim/command/command_line.h"
+#include "sim/live/live_command.h"
 
 #include <cmath>
-#include <filesystem>
 
 namespace brokersim {
 
-struct LiveWords {
-    explicit LiveWords(CLI::App& app)
-        : live_app{*app.add_subcommand(
-              "live", "play a scenario on real brokers with real clients, and judge it")} {
-        live_app.add_option("scenario", command.scenarios, "files, folders or names")->required();
-        live_app
-            .add_option("--rounds", command.rounds,
-                        "how often to play it, with other random choices")
-            ->check(CLI::Range(std::int64_t{1}, std::int64_t{1'000'000}));
-        live_app
-            .add_option("-j,--jobs", command.jobs,
-                        "rounds at a time (default: 1, and always with --cluster)")
-            ->check(CLI::Range(1, 64));
-        live_app.add_option("--seed", seed, "from which the random choices of all rounds derive");
-        live_app
-            .add_option("--without", command.without,
-                        "play without this: the word of something that machines cannot do; "
-                        "`simulated` stands for all")
-            ->delimiter(',');
-        live_app.add_option_function<double>(
-            "--stretch",
-            [this](double factor) {
-                if (std::isnan(factor) || factor < 1 || factor > 1000) {
-                    throw CLI::ValidationError("--stretch", "takes a factor from 1 to 1000");
-                }
-                command.stretch = factor;
-            },
-            "multiply the times of the scenario by this factor, for brokers that notice a fault "
-            "later than simulated ones (default: 1)");
-        live_app.add_option_function<std::string>(
-            "--recovery-wait",
-            [this](const std::string& time) {
-                command.recovery_wait_ns = parse_budget(time);
-                if (!command.recovery_wait_ns) {
-                    throw CLI::ValidationError("--recovery-wait",
-                                               "takes a time such as 90s, 10m or 8h");
-                }
-            },
-            "how long brokers may take to recover after the faults: 90s, 10m (default: a minute "
-            "more than the producers' delivery timeout)");
-        live_app.add_flag("--dry-run", command.dry_run, "only print what would be played");
-        live_app
-            .add_option("--out", command.out,
-                        "folder for histories, logs and timelines (default: runs/live)")
-            ->check(is_folder_name());
-        live_app.add_flag("--keep", command.keep,
-                          "keep them of every round, with the data of the brokers");
-        live_app.add_flag("--json", command.json, "one JSON object per line on stdout");
-        live_app.add_flag("-v,--verbose", command.verbose, "the full report of every round");
-        live_app.add_flag("-q,--quiet", command.quiet, "one line per scenario");
-        live_app.add_option("--against", command.against,
-                            "SCENARIO[:SEEDS]: also simulate this, and name the probes that only "
-                            "real brokers reached (default: 200 seeds)");
-        live_app.add_option("--brokerd", command.brokerd,
-                            "executable of the brokers (default: the brokerd of this build)");
+void add_live_command(CommandLine& line, ExitCode (*run)(const CommandLine&, const LiveCommand&)) {
+    static LiveCommand command;
+    CLI::App& live_app =
+        line.add("live", "play a scenario on real brokers with real clients, and judge it",
+                 [&line, run] { return run(line, command); });
+    live_app.add_option("scenario", command.scenarios, "files, folders or names")->required();
+    live_app
+        .add_option("--rounds", command.rounds, "how often to play it, with other random choices")
+        ->check(CLI::Range(std::int64_t{1}, std::int64_t{1'000'000}));
+    live_app
+        .add_option("-j,--jobs", command.jobs,
+                    "rounds at a time (default: 1, and always with --cluster)")
+        ->check(CLI::Range(1, 64));
+    add_seed(live_app, command.seed, "from which the random choices of all rounds derive");
+    live_app
+        .add_option("--without", command.without,
+                    "play without this: the word of something that machines cannot do; "
+                    "`simulated` stands for all")
+        ->delimiter(',');
+    live_app.add_option_function<double>(
+        "--stretch",
+        [](double factor) {
+            if (std::isnan(factor) || factor < 1 || factor > 1000) {
+                throw CLI::ValidationError("--stretch", "takes a factor from 1 to 1000");
+            }
+            command.stretch = factor;
+        },
+        "multiply the times of the scenario by this factor, for brokers that notice a fault "
+        "later than simulated ones (default: 1)");
+    add_time(live_app, "--recovery-wait", command.recovery_wait_ns,
+             "how long brokers may take to recover after the faults: 90s, 10m (default: a minute "
+             "more than the producers' delivery timeout)");
+    live_app.add_flag("--dry-run", command.dry_run, "only print what would be played");
+    add_folder(live_app, "--out", command.out,
+               "folder for histories, logs and timelines (default: runs/live)");
+    live_app.add_flag("--keep", command.keep,
+                      "keep them of every round, with the data of the brokers");
+    live_app.add_flag("--json", command.json, "one JSON object per line on stdout");
+    live_app.add_flag("-v,--verbose", command.verbose, "the full report of every round");
+    live_app.add_flag("-q,--quiet", command.quiet, "one line per scenario");
+    live_app.add_option("--against", command.against,
+                        "SCENARIO[:SEEDS]: also simulate this, and name the probes that only "
+                        "real brokers reached (default: 200 seeds)");
+    live_app.add_option("--brokerd", command.brokerd,
+                        "executable of the brokers (default: the brokerd of this build)");
 
-        constexpr const char* group = "Brokers that already run";
-        CLI::Option* const cluster =
-            live_app
-                .add_option("--cluster", command.cluster,
-                            "HOST:PORT[,..] of any Kafka-compatible cluster without authentication")
-                ->group(group);
+    constexpr const char* group = "Brokers that already run";
+    CLI::Option* const cluster =
         live_app
-            .add_option(
-                "--previous-brokerd", command.previous_brokerd,
-                "executable of the brokers that the scenario starts in the version \"previous\"")
-            ->check(CLI::ExistingFile)
-            ->excludes(cluster);
-        live_app
-            .add_option("--topic", command.topic,
-                        "an empty topic to write to (default: makes its own, and deletes them)")
-            ->needs(cluster)
+            .add_option("--cluster", command.cluster,
+                        "HOST:PORT[,..] of any Kafka-compatible cluster without authentication")
             ->group(group);
-        live_app.add_option("--rate", command.rate, "messages per second at most (default: 1000)")
-            ->check(CLI::Range(std::int64_t{1}, std::int64_t{10'000'000}))
-            ->needs(cluster)
-            ->group(group);
-        live_app
-            .add_option(
-                "--on", command.commands,
-                "ACTION=COMMAND: how to kill, stop, start, pause or resume a broker; {node}, "
-                "{host} and {port} stand for it")
-            ->needs(cluster)
-            ->group(group);
-    }
-
-    CLI::App& live_app;
-    LiveCommand command;
-    std::string seed;
-};
-
-LiveCli::LiveCli(CLI::App& app) : words_{std::make_unique<LiveWords>(app)} {}
-LiveCli::~LiveCli() = default;
-
-bool LiveCli::asked() const {
-    return words_->live_app.parsed();
-}
-
-LiveCommand LiveCli::command() const {
-    LiveCommand command = words_->command;
-    if (!words_->seed.empty()) {
-        command.seed = seed_or_throw(words_->seed);
-    }
-    return command;
-}
-
-ExitCode LiveCli::hand_over(const std::vector<std::string>& arguments) {
-    std::filesystem::path const program =
-        std::filesystem::path{own_executable()}.parent_path() / "brokersim-live";
-    become_executable(program.string(), arguments);
-    say(
-        fmt::format("brokersim: {} was not built, because librdkafka was not installed "
-                    "(Debian: librdkafka-dev)\n",
-                    program.string()));
-    return ExitCode::unsupported;
+    live_app
+        .add_option(
+            "--previous-brokerd", command.previous_brokerd,
+            "executable of the brokers that the scenario starts in the version \"previous\"")
+        ->check(CLI::ExistingFile)
+        ->excludes(cluster);
+    live_app
+        .add_option("--topic", command.topic,
+                    "an empty topic to write to (default: makes its own, and deletes them)")
+        ->needs(cluster)
+        ->group(group);
+    live_app.add_option("--rate", command.rate, "messages per second at most (default: 1000)")
+        ->check(CLI::Range(std::int64_t{1}, std::int64_t{10'000'000}))
+        ->needs(cluster)
+        ->group(group);
+    live_app
+        .add_option("--on", command.commands,
+                    "ACTION=COMMAND: how to kill, stop, start, pause or resume a broker; {node}, "
+                    "{host} and {port} stand for it")
+        ->needs(cluster)
+        ->group(group);
 }
 
 }  // namespace brokersim

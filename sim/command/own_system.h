@@ -7,9 +7,6 @@
 
 namespace brokersim {
 
-/// Only such a program defines this. It runs before the command line is read.
-[[gnu::weak]] void prepare_own_program();
-
 /// shared: the folder of brokersim's own scenarios.
 void become_program_of(sys::Description system, std::string shared);
 

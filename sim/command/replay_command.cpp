@@ -19,7 +19,7 @@
 #include "sim/planted/mutant_build.h"
 #include "sim/process/own_executable.h"
 #include "sim/process/run_program.h"
-#include "sim/run/run.h"
+#include "sim/run.h"
 
 #include <fmt/core.h>
 
@@ -328,7 +328,7 @@ ExitCode replay_subject(const Subject& subject, ReplayCommand command, const Fil
     if (command.inevitable) {
         return replay_inevitable(subject, command.branches.value_or(usual_futures));
     }
-    if (std::uint32_t const brokers = draw_run(subject.scenario, subject.seed).brokers;
+    if (std::uint32_t const brokers = drawn_run(subject.scenario, subject.seed).brokers;
         filter.node > brokers) {
         say(fmt::format("brokersim: --filter: this run has no broker behind n{}\n", brokers));
     }

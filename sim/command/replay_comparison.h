@@ -4,7 +4,7 @@
 #include "reports/results/bundle.h"
 #include "sim/harness/subject.h"
 #include "sim/process/exit_code.h"
-#include "sim/run/run.h"
+#include "sim/run.h"
 
 #include <string>
 #include <vector>

@@ -3,7 +3,7 @@
 
 #include "sim/harness/bundle.h"
 #include "sim/process/exit_code.h"
-#include "sim/run/run.h"
+#include "sim/run.h"
 
 #include <cstdint>
 #include <optional>

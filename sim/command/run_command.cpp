@@ -365,8 +365,8 @@ ExitCode show_runs(const RunCommand& command, const std::vector<LoadedScenario>&
             command.json
                 ? fmt::format(R"({{"v":1,"type":"planned","scenario":{},"seeds":{},"seeds_max":{},)"
                               R"("path":{}}})",
-                              quote_json(scenario.name), seeds.asked, seeds.all.size(),
-                              quote_json(path))
+                              json_quoted(scenario.name), seeds.asked, seeds.all.size(),
+                              json_quoted(path))
                 : fmt::format("{:<44} {:>7} seeds  {}{}", scenario.name, seeds.asked, path, more));
     }
     say_skipped(skipped);

@@ -49,7 +49,5 @@ ExitCode report_hang(RunCommand command, const std::string& path, const Scenario
 /// Parses a seed: decimal, 0x hexadecimal, or a 40-digit git commit (its first 16 hex digits
 /// count). Nothing if `text` is none of these.
 std::optional<std::uint64_t> parse_seed(const std::string& text);
-/// parse_seed() for the option --seed; throws CLI::ValidationError.
-std::uint64_t seed_or_throw(const std::string& text);
 
 }  // namespace brokersim

@@ -1,134 +1,93 @@
 // Options of the subcommands of `scenario`.
-#include "sim/command/scenario_cli.h"
-
 #include "scenarios/src/format/library.h"
-#include "sim/command/out_option.h"
-#include "sim/command/run_command.h"
+#include "sim/command/command_line.h"
 #include "sim/command/scenario_command.h"
-
-#include <CLI/CLI.hpp>
 
 namespace brokersim {
 
-struct ScenarioWords {
-    CLI::App* app = nullptr;
-    CLI::App* check = nullptr;
-    CLI::App* list = nullptr;
-    CLI::App* show = nullptr;
-    CLI::App* create = nullptr;
-    CLI::App* format = nullptr;
-    CLI::App* doc = nullptr;
-    CLI::App* preview = nullptr;
-
-    std::vector<std::string> files;
-    bool json = false;
-    bool fix = false;
-    std::string ci;
-    ListScenarios listed;
-    ShowScenario shown;
-    std::string name;
-    std::string base = own_system().empty() ? "base-three-brokers" : "system-swarm";
-    std::string folder = own_folder();
-    bool check_only = false;
-    DocCommand topics;
-    std::uint64_t seeds = 50;
-};
-
-ScenarioCli::ScenarioCli(CLI::App& app) : words_{std::make_unique<ScenarioWords>()} {
-    ScenarioWords& w = *words_;
+void add_scenario_commands(CommandLine& line) {
+    static std::vector<std::string> files;
+    static bool json = false;
+    static bool fix = false;
+    static std::string ci;
+    static ListScenarios listed;
+    static ShowScenario shown;
+    static std::string name;
+    static std::string base = own_system().empty() ? "base-three-brokers" : "system-swarm";
+    static std::string folder = own_folder();
+    static bool check_only = false;
+    static DocCommand topics;
+    static std::uint64_t seeds = 50;
     constexpr std::uint64_t seeds_at_most = 1'000'000;
-    w.app = app.add_subcommand("scenario", "write, check and explain scenarios");
-    w.app->require_subcommand(1);
+    CLI::App* const scenario = line.add_subcommand("scenario", "write, check and explain scenarios")
+                                   ->require_subcommand(1);
 
-    w.create =
-        w.app->add_subcommand("new", "create a scenario file with one fault and one expectation");
-    w.create->add_option("name", w.name, "name of the scenario and its file")->required();
-    w.create->add_option("--from", w.base, "the scenario that it extends")->capture_default_str();
-    w.create->add_option("--in", w.folder, "folder for the file")
-        ->check(is_folder_name())
-        ->capture_default_str();
+    CLI::App& create = line.add(
+        "new", "create a scenario file with one fault and one expectation",
+        [] { return new_scenario_command(name, base, folder); }, scenario);
+    create.add_option("name", name, "name of the scenario and its file")->required();
+    create.add_option("--from", base, "the scenario that it extends")->capture_default_str();
+    add_folder(create, "--in", folder, "folder for the file")->capture_default_str();
 
-    w.check = w.app->add_subcommand("check", "report all mistakes in scenario files");
-    w.check->add_option("scenario", w.files, "files, folders or names")->required();
-    w.check->add_flag("--fix", w.fix, "first correct the mistakes that have one clear correction");
-    w.check->add_flag("--json", w.json, "one JSON object per mistake on stdout");
-    w.check->add_option("--ci", w.ci, "github: a workflow command per mistake on stdout")
+    CLI::App& check = line.add(
+        "check", "report all mistakes in scenario files",
+        [] {
+            return check_scenarios(files,
+                                   json         ? CheckOutput::json
+                                   : ci.empty() ? CheckOutput::text
+                                                : CheckOutput::github,
+                                   fix);
+        },
+        scenario);
+    check.add_option("scenario", files, "files, folders or names")->required();
+    check.add_flag("--fix", fix, "first correct the mistakes that have one clear correction");
+    check.add_flag("--json", json, "one JSON object per mistake on stdout");
+    check.add_option("--ci", ci, "github: a workflow command per mistake on stdout")
         ->check(CLI::IsMember({"github"}));
 
-    w.show =
-        w.app->add_subcommand("show", "print a scenario as it runs, and where each value was set");
-    w.show->add_option("scenario", w.shown.name, "file or name")->required();
-    w.show->add_flag("--resolved", w.shown.resolved, "merged, with every default filled in");
-    w.show->add_flag("--origin", w.shown.origin,
-                     "one line per value, with the file and line that set it");
-    w.show->add_option("--diff", w.shown.diff,
-                       "only the values that differ from this other scenario");
-    w.show->add_flag("--json", w.shown.json, "one JSON object per value on stdout");
-    w.show
-        ->add_option_function<std::string>(
-            "--seed", [&w](const std::string& text) { w.shown.seed = seed_or_throw(text); },
-            "the values that this seed draws")
+    CLI::App& show = line.add(
+        "show", "print a scenario as it runs, and where each value was set",
+        [] { return show_scenario(shown); }, scenario);
+    show.add_option("scenario", shown.name, "file or name")->required();
+    show.add_flag("--resolved", shown.resolved, "merged, with every default filled in");
+    show.add_flag("--origin", shown.origin,
+                  "one line per value, with the file and line that set it");
+    show.add_option("--diff", shown.diff, "only the values that differ from this other scenario");
+    show.add_flag("--json", shown.json, "one JSON object per value on stdout");
+    add_seed(show, shown.seed, "the values that this seed draws")
         ->excludes("--resolved", "--origin", "--diff", "--json");
 
-    w.preview = w.app->add_subcommand(
-        "preview", "count how often each fault took effect; exit 6 if some part tests nothing");
-    w.preview->add_option("scenario", w.name, "file or name")->required();
-    w.preview->add_option("--seeds", w.seeds, "number of seeds")
+    CLI::App& preview = line.add(
+        "preview", "count how often each fault took effect; exit 6 if some part tests nothing",
+        [&] { return preview_command(name, seeds, json, line.arguments); }, scenario);
+    preview.add_option("scenario", name, "file or name")->required();
+    preview.add_option("--seeds", seeds, "number of seeds")
         ->check(CLI::Range(std::uint64_t{0}, seeds_at_most))
         ->capture_default_str();
-    w.preview->add_flag("--json", w.json, "one JSON object on stdout");
+    preview.add_flag("--json", json, "one JSON object on stdout");
 
-    w.doc =
-        w.app->add_subcommand("doc", "explain a key, fault kind, knob, property, rule or probe");
-    w.doc->add_option("word", w.topics.words,
-                      "what to explain; properties, rules, probes and events give lists (default: "
-                      "the format, on one page)");
-    w.doc->add_flag("--schema", w.topics.schema, "print the JSON schema for editors");
-    w.doc->add_flag("--coverage", w.topics.coverage,
-                    "print which scenarios cover each row of the catalogues");
+    CLI::App& doc = line.add(
+        "doc", "explain a key, fault kind, knob, property, rule or probe",
+        [] { return doc_command(topics); }, scenario);
+    doc.add_option("word", topics.words,
+                   "what to explain; properties, rules, probes and events give lists (default: "
+                   "the format, on one page)");
+    doc.add_flag("--schema", topics.schema, "print the JSON schema for editors");
+    doc.add_flag("--coverage", topics.coverage,
+                 "print which scenarios cover each row of the catalogues");
 
-    w.format = w.app->add_subcommand("fmt", "format scenario files in place");
-    w.format->add_option("scenario", w.files, "files, folders or names")->required();
-    w.format->add_flag("--check", w.check_only,
-                       "only list the files that would change (exit 1 if any)");
+    CLI::App& format = line.add(
+        "fmt", "format scenario files in place", [] { return format_scenarios(files, check_only); },
+        scenario);
+    format.add_option("scenario", files, "files, folders or names")->required();
+    format.add_flag("--check", check_only, "only list the files that would change (exit 1 if any)");
 
-    w.list = w.app->add_subcommand("list", "list scenarios with their hash, tags and purpose");
-    w.list->add_option("scenario", w.listed.names, "files, folders or names (default: all)");
-    w.list->add_option("--tag", w.listed.tags, "only scenarios with this tag; may be repeated");
-    w.list->add_flag("--json", w.listed.json, "one JSON object per scenario on stdout");
-}
-
-ScenarioCli::~ScenarioCli() = default;
-
-bool ScenarioCli::asked() const {
-    return words_->app->parsed();
-}
-
-ExitCode ScenarioCli::run(const std::vector<std::string>& arguments) const {
-    const ScenarioWords& w = *words_;
-    if (w.create->parsed()) {
-        return new_scenario_command(w.name, w.base, w.folder);
-    }
-    if (w.check->parsed()) {
-        return check_scenarios(w.files,
-                               w.json         ? CheckOutput::json
-                               : w.ci.empty() ? CheckOutput::text
-                                              : CheckOutput::github,
-                               w.fix);
-    }
-    if (w.show->parsed()) {
-        return show_scenario(w.shown);
-    }
-    if (w.preview->parsed()) {
-        return preview_command(w.name, w.seeds, w.json, arguments);
-    }
-    if (w.doc->parsed()) {
-        return doc_command(w.topics);
-    }
-    if (w.format->parsed()) {
-        return format_scenarios(w.files, w.check_only);
-    }
-    return list_scenarios_command(w.listed);
+    CLI::App& list = line.add(
+        "list", "list scenarios with their hash, tags and purpose",
+        [] { return list_scenarios_command(listed); }, scenario);
+    list.add_option("scenario", listed.names, "files, folders or names (default: all)");
+    list.add_option("--tag", listed.tags, "only scenarios with this tag; may be repeated");
+    list.add_flag("--json", listed.json, "one JSON object per scenario on stdout");
 }
 
 }  // namespace brokersim

@@ -5,17 +5,16 @@
 #include "files/installation.h"
 #include "files/json_text.h"
 #include "files/output.h"
+#include "files/suggest.h"
 #include "files/text_input.h"
 #include "files/write_file.h"
+#include "scenarios/parser.h"
 #include "scenarios/src/doc/schema.h"
 #include "scenarios/src/format/knobs.h"
 #include "scenarios/src/format/layout.h"
 #include "scenarios/src/format/library.h"
-#include "scenarios/src/format/run_config.h"
 #include "scenarios/src/load/origin.h"
-#include "scenarios/src/load/parser.h"
 #include "scenarios/src/load/template.h"
-#include "scenarios/src/syntax/suggest.h"
 #include "sim/harness/preview.h"
 #include "sim/harness/scenario_files.h"
 #include "sim/harness/scenario_runs.h"
@@ -260,12 +259,12 @@ ExitCode list_scenarios_command(const ListScenarios& command) {
             if (command.json) {
                 std::string tags;
                 for (const std::string& tag : scenario->tags) {
-                    tags += (tags.empty() ? "" : ",") + quote_json(tag);
+                    tags += (tags.empty() ? "" : ",") + json_quoted(tag);
                 }
                 print_json_line(fmt::format(
                     R"({{"v":1,"name":{},"path":{},"hash":"{:016x}","tags":[{}],"why":{}}})",
-                    quote_json(scenario->name), quote_json(child), scenario->hash, tags,
-                    quote_json(scenario->why)));
+                    json_quoted(scenario->name), json_quoted(child), scenario->hash, tags,
+                    json_quoted(scenario->why)));
             } else {
                 print_line(fmt::format("{:<44} {:016x}  [{}]\n    {}", scenario->name,
                                        scenario->hash, fmt::join(scenario->tags, " "),
@@ -298,7 +297,7 @@ ExitCode print_diff(const std::vector<OriginRow>& own, const std::vector<OriginR
         }
         if (json) {
             print_json_line(fmt::format(R"({{"v":1,"pointer":{},"value":{},"other":{}}})",
-                                        quote_json(pointer),
+                                        json_quoted(pointer),
                                         pair.first.empty() ? "null" : pair.first,
                                         pair.second.empty() ? "null" : pair.second));
         } else {
@@ -313,8 +312,8 @@ void print_rows(const std::vector<OriginRow>& rows, bool origin, bool json) {
     for (const OriginRow& row : rows) {
         if (json) {
             print_json_line(fmt::format(R"({{"v":1,"pointer":{},"value":{},"origin":{}}})",
-                                        quote_json(row.pointer), row.value,
-                                        quote_json(row.origin)));
+                                        json_quoted(row.pointer), row.value,
+                                        json_quoted(row.origin)));
         } else if (origin) {
             print_line(fmt::format("{:<44} {:<40} {}", row.pointer, row.value, row.origin));
         }
@@ -341,7 +340,7 @@ ExitCode show_scenario(const ShowScenario& command) {
                      : ExitCode::scenario;
     }
     if (command.seed) {
-        std::ranges::for_each(draw_run(*scenario, *command.seed).drawn_values, print_line);
+        std::ranges::for_each(drawn_run(*scenario, *command.seed).values, print_line);
     } else if (command.origin || command.json) {
         print_rows(origins_of(*path, *scenario), command.origin, command.json);
     } else if (command.resolved) {

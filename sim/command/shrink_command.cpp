@@ -5,8 +5,8 @@
 #include "files/installation.h"
 #include "files/write_file.h"
 #include "reports/diagnosis/diagnosis.h"
-#include "reports/judge/finding.h"
-#include "scenarios/src/load/parser.h"
+#include "reports/finding.h"
+#include "scenarios/parser.h"
 #include "scenarios/src/load/settings.h"
 #include "sim/command/run_command.h"
 #include "sim/harness/bundle.h"
@@ -17,7 +17,7 @@
 #include "sim/process/run_program.h"
 #include "sim/process/stop_signal.h"
 #include "sim/process/wall_clock.h"
-#include "sim/run/run.h"
+#include "sim/run.h"
 #include "sim/run/shrink.h"
 
 #include <fmt/format.h>

@@ -2,7 +2,7 @@
 // handling and post-mortems need them.
 #pragma once
 
-#include "sim/contract/disk.h"
+#include "broker_core/env/disk.h"
 #include "sim/devices/disk_operations.h"
 
 #include <cstdint>

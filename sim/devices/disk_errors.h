@@ -6,8 +6,8 @@
 #pragma once
 
 #include "broker_core/base/random.h"
+#include "broker_core/env/disk.h"
 #include "faults/fault.h"
-#include "sim/contract/disk.h"
 
 #include <array>
 #include <cstdint>

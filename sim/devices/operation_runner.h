@@ -10,7 +10,7 @@
 #pragma once
 
 #include "broker_core/base/random.h"
-#include "sim/contract/disk.h"
+#include "broker_core/env/disk.h"
 #include "sim/devices/disk_files.h"
 #include "sim/devices/disk_spec.h"
 #include "sim/devices/power_loss.h"

@@ -1,6 +1,6 @@
 // The simulated disk of one broker: page cache, media, names, and what a crash leaves of them.
 //
-// It keeps the contract of contract/disk.h and uses every freedom that contract leaves. This class
+// It keeps the contract of env/disk.h and uses every freedom that contract leaves. This class
 // takes operations and hands them to the parts that do the work:
 //   DiskOperations   what was submitted and has not completed
 //   OperationRunner  what an operation does, or leaves when it fails
@@ -15,7 +15,7 @@
 #pragma once
 
 #include "broker_core/base/random.h"
-#include "sim/contract/disk.h"
+#include "broker_core/env/disk.h"
 #include "sim/devices/disk_files.h"
 #include "sim/devices/disk_operations.h"
 #include "sim/devices/disk_spec.h"

@@ -6,8 +6,8 @@
 #pragma once
 
 #include "broker_core/base/fifo.h"
+#include "broker_core/env/instant.h"
 #include "scenarios/src/format/run_config.h"
-#include "sim/contract/instant.h"
 
 #include <cstdint>
 

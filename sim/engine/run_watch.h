@@ -9,6 +9,15 @@
 
 namespace brokersim {
 
+/// From this event on, ties between events and latencies of messages are drawn from another seed.
+struct Branch {
+    std::uint64_t event = UINT64_MAX;
+    std::uint64_t seed = 0;
+    /// The first `withdrawn` faults of the plan are cancelled at the branch, if they are random and
+    /// have not fired yet.
+    std::size_t withdrawn = 0;
+};
+
 class RunWatch {
 public:
     RunWatch() = default;

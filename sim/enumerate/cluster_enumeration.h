@@ -10,7 +10,7 @@
 #pragma once
 
 #include "scenarios/src/format/scenario.h"
-#include "sim/run/run.h"
+#include "sim/run.h"
 #include "sim/world/power_cut.h"
 
 #include <cstdint>

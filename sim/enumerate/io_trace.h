@@ -1,7 +1,7 @@
 // IoTrace: the disk operations of one log, and when each one completed. File names are interned.
 #pragma once
 
-#include "sim/contract/disk.h"
+#include "broker_core/env/disk.h"
 
 #include <cstdint>
 #include <string>

@@ -3,8 +3,8 @@
 #include "sim/faults/fault_engine.h"
 
 #include "faults/kinds.h"
-#include "sim/engine/observer.h"
 #include "sim/faults/down_limits.h"
+#include "sim/observer.h"
 
 #include <algorithm>
 #include <utility>

@@ -12,9 +12,9 @@
 #include "faults/fault.h"
 #include "scenarios/src/format/scenario.h"
 #include "sim/engine/index_set.h"
-#include "sim/engine/trace.h"
 #include "sim/faults/active_fault.h"
 #include "sim/faults/step_watchers.h"
+#include "sim/trace.h"
 
 #include <cstdint>
 #include <functional>

@@ -1,7 +1,7 @@
 // TopicControl: the requests that only a simulation can make, and which topics exist.
 #pragma once
 
-#include "sim/contract/admin_request.h"
+#include "broker_core/env/admin_request.h"
 
 #include <cstdint>
 #include <optional>

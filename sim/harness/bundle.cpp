@@ -8,7 +8,7 @@
 #include "reports/diagnosis/explain.h"
 #include "reports/diagnosis/lanes.h"
 #include "reports/pages/run_page.h"
-#include "scenarios/src/format/writer.h"
+#include "scenarios/writer.h"
 #include "sim/engine/work_text.h"
 #include "sim/harness/event_log.h"
 #include "sim/harness/run_text.h"

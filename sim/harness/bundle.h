@@ -4,7 +4,7 @@
 #include "reports/diagnosis/futures.h"
 #include "reports/results/bundle.h"
 #include "scenarios/src/format/scenario.h"
-#include "sim/run/run.h"
+#include "sim/run.h"
 
 #include <cstdint>
 #include <expected>

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "reports/results/bundle.h"
-#include "sim/engine/observer.h"
+#include "sim/observer.h"
 
 #include <cstdint>
 #include <map>

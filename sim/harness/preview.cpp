@@ -258,24 +258,24 @@ std::string preview_json(const Scenario& scenario, const Preview& preview) {
         faults += fmt::format(
             R"({}{{"name":{},"scripted":{},"seeds":{},"scheduled":{},"fired":{},"effective":{},)"
             R"("effective_seeds":{}}})",
-            faults.empty() ? "" : ",", quote_json(row.name), row.scripted, row.seeds, row.scheduled,
-            row.fired, row.effective, row.effective_seeds);
+            faults.empty() ? "" : ",", json_quoted(row.name), row.scripted, row.seeds,
+            row.scheduled, row.fired, row.effective, row.effective_seeds);
     }
     std::string probes;
     for (const ProbePreview& row : preview.probes) {
         probes += fmt::format(R"({}{{"name":{},"seeds":{}}})", probes.empty() ? "" : ",",
-                              quote_json(row.name), row.seeds);
+                              json_quoted(row.name), row.seeds);
     }
     std::string warnings;
     for (const PreviewWarning& row : preview.warnings) {
         warnings += fmt::format(R"({}{{"code":"{}","text":{}}})", warnings.empty() ? "" : ",",
-                                row.code, quote_json(row.text));
+                                row.code, json_quoted(row.text));
     }
     return fmt::format(
         R"({{"v":1,"type":"preview","scenario":{},"runs":{},"pass":{},"fail":{},"void":{},)"
         R"("inconclusive":{},"cut_off":{},"quorum_lost":{},"acked":{},"virtual_ns":{},)"
         R"("faults":[{}],"probes":[{}],"warnings":[{}]}})",
-        quote_json(scenario.name), preview.runs, preview.passed, preview.failed, preview.voided,
+        json_quoted(scenario.name), preview.runs, preview.passed, preview.failed, preview.voided,
         preview.inconclusive, preview.cut_off, preview.quorum_lost, preview.acked,
         preview.virtual_ns, faults, probes, warnings);
 }

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "scenarios/src/format/scenario.h"
-#include "sim/run/run.h"
+#include "sim/run.h"
 
 #include <cstdint>
 #include <string>

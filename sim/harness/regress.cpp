@@ -8,7 +8,7 @@
 #include "files/text_input.h"
 #include "files/write_file.h"
 #include "reports/results/bundle.h"
-#include "scenarios/src/load/parser.h"
+#include "scenarios/parser.h"
 #include "sim/harness/scenario_files.h"
 #include "sim/harness/subject.h"
 #include "sim/planted/mutant.h"
@@ -71,9 +71,9 @@ void add_to_scenario(const reports::Repro& repro, const files::path& pinned) {
             .generic_string();
     std::string const entry = fmt::format(
         R"({{"seed": "{:#x}", "signature": {}, "commit": {}, "repro": {}}})", repro.seed,
-        quote_json(repro.signature), quote_json(repro.commit), quote_json(beside));
+        json_quoted(repro.signature), json_quoted(repro.commit), json_quoted(beside));
     auto const old = read_text(path);
-    if (old && blank_comments(old->text).find(quote_json(beside)) != std::string::npos) {
+    if (old && blank_comments(old->text).find(json_quoted(beside)) != std::string::npos) {
         return;  // the scenario already lists this pin
     }
     bool const usable = old && !old->text.empty() && !old->form.compressed;

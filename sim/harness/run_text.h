@@ -1,7 +1,7 @@
 // Formats the result of a run as text and as JSON lines.
 #pragma once
 
-#include "sim/run/run.h"
+#include "sim/run.h"
 
 #include <cstdint>
 #include <map>

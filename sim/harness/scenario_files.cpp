@@ -4,7 +4,7 @@
 #include "files/alike.h"
 #include "files/installation.h"
 #include "files/output.h"
-#include "scenarios/src/load/parser.h"
+#include "scenarios/parser.h"
 #include "sim/planted/mutant.h"
 #include "sim/planted/mutant_build.h"
 #include "sim/process/run_program.h"

@@ -4,7 +4,7 @@
 
 #include "broker_core/base/probes.h"
 #include "reports/results/results.h"
-#include "sim/run/run.h"
+#include "sim/run.h"
 
 #include <optional>
 #include <string>

@@ -1,15 +1,13 @@
 // Finds bundles and scenarios, and reads the fault plan that a bundle recorded.
 #include "sim/harness/subject.h"
 
-#include "broker_core/base/hash.h"
 #include "files/escape.h"
 #include "files/file_kind.h"
 #include "files/text_input.h"
+#include "scenarios/parser.h"
 #include "scenarios/src/draw/draw_streams.h"
 #include "scenarios/src/format/library.h"
-#include "scenarios/src/format/run_config.h"
-#include "scenarios/src/format/writer.h"
-#include "scenarios/src/load/parser.h"
+#include "scenarios/writer.h"
 #include "sim/harness/run_text.h"
 #include "sim/harness/scenario_files.h"
 #include "sim/planted/mutant.h"
@@ -108,18 +106,6 @@ bool same_plan(const std::vector<Element>& drawn, const reports::Repro& repro) {
     return true;
 }
 
-/// Parses a bundle's scenario. Older bundles set `idempotent` even where it has no effect, which
-/// the parser now refuses.
-ParseOutcome parse_recorded(const std::string& path, const std::string& text) {
-    ParseOutcome outcome = parse_scenario_text(path, text);
-    if (std::ranges::none_of(outcome.diagnostics, [](const Diagnostic& found) {
-            return found.code == "SCN208" && found.pointer == "/workload/idempotent";
-        })) {
-        return outcome;
-    }
-    return parse_scenario_text(path, reports::without_workload_key(text, "idempotent"));
-}
-
 std::expected<Subject, ExitCode> bundle_subject(const std::string& name) {
     files::path const path = repro_of(name);
     auto const read = read_text(path.string());
@@ -137,7 +123,7 @@ std::expected<Subject, ExitCode> bundle_subject(const std::string& name) {
         repro->scenario_path.empty()
             ? (path.parent_path() / (repro->scenario_name + ".json")).string()
             : split_child(repro->scenario_path).path;
-    ParseOutcome outcome = parse_recorded(origin, repro->scenario_json);
+    ParseOutcome outcome = parse_scenario_text(origin, repro->scenario_json);
     if (!outcome.scenario) {
         say(fmt::format("brokersim: this build cannot read the scenario in {}\n{}", path.string(),
                         render_text(outcome.diagnostics, 1)));
@@ -149,7 +135,7 @@ std::expected<Subject, ExitCode> bundle_subject(const std::string& name) {
     subject.seed = repro->seed;
     subject.name = name;
     subject.folder = path.has_parent_path() ? path.parent_path().string() : ".";
-    if (!same_plan(draw_run(subject.scenario, subject.seed).plan, *repro)) {
+    if (!same_plan(drawn_run(subject.scenario, subject.seed).plan, *repro)) {
         subject.plan = read_plan(subject.scenario, *repro);
         if (!subject.plan) {
             say("brokersim: this build cannot read the recorded plan\n");
@@ -198,13 +184,6 @@ std::string Subject::reproducing_path() const {
 
 std::string Subject::as_typed() const {
     return folder.empty() ? typed_run(name, seed) : shell_quoted(name);
-}
-
-std::string Subject::message_id(const std::string& recorded) const {
-    // In the first release, message ids began with a run id made of the scenario hash and the seed.
-    std::string const run =
-        fmt::format("{:016x}/", broker::mix64(broker::fold64(scenario.hash, seed)));
-    return recorded.starts_with(run) ? recorded.substr(run.size()) : recorded;
 }
 
 bool warn_if_diverged(const Subject& subject, std::uint64_t trace_hash) {

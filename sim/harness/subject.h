@@ -5,7 +5,7 @@
 #include "scenarios/src/format/scenario.h"
 #include "sim/process/exit_code.h"
 #include "sim/process/run_program.h"
-#include "sim/run/run.h"
+#include "sim/run.h"
 
 #include <expected>
 #include <functional>
@@ -40,8 +40,6 @@ struct Subject {
     /// The scenario file that reproduces this run with its seed. Empty if only the bundle does,
     /// because the file has changed or this build draws another fault plan.
     [[nodiscard]] std::string reproducing_path() const;
-    /// Converts a message id that the bundle recorded to the form that this build uses.
-    [[nodiscard]] std::string message_id(const std::string& recorded) const;
 };
 
 /// Warns if the run with this hash is not the one that the bundle recorded. Returns whether it did.

@@ -5,7 +5,7 @@
 // afterwards.
 #pragma once
 
-#include "sim/contract/disk_queue.h"
+#include "broker_core/env/disk_queue.h"
 #include "sim/devices/disk_operations.h"
 #include "sim/kernel/run_context.h"
 

@@ -2,11 +2,11 @@
 #include "sim/kernel/event_loop.h"
 
 #include "sim/engine/check_tripped.h"
-#include "sim/engine/observer.h"
 #include "sim/engine/work_text.h"
 #include "sim/faults/fault_engine.h"
 #include "sim/kernel/machines.h"
 #include "sim/kernel/workload.h"
+#include "sim/observer.h"
 #include "sim/rules/violation.h"
 
 #include <algorithm>

@@ -2,7 +2,7 @@
 #include "sim/kernel/log_requests.h"
 
 #include "broker_core/base/hash.h"
-#include "sim/engine/observer.h"
+#include "sim/observer.h"
 #include "sim/rules/report.h"
 
 #include <fmt/core.h>

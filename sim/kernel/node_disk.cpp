@@ -1,7 +1,7 @@
 // Submits an operation, and suspends the fiber of a call that blocks.
 #include "sim/kernel/node_disk.h"
 
-#include "sim/engine/content_hash.h"
+#include "broker_core/base/hash.h"
 #include "sim/kernel/system_node.h"
 
 #include <algorithm>
@@ -91,7 +91,7 @@ std::expected<OpId, sys::DiskResult<>> NodeDisk::submit(const Change& change) {
             handle = disk.create(op, change.file);
             break;
         case Kind::write:
-            trace_.fold(content_hash(broker::as_bytes(change.text)) ^ change.number);
+            trace_.fold(broker::hash_bytes(broker::as_bytes(change.text)) ^ change.number);
             disk.write(op, handle.emplace(disk.reopen(change.file)), change.number,
                        broker::as_bytes(change.text));
             break;

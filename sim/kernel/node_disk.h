@@ -2,8 +2,8 @@
 #pragma once
 
 #include "sim/devices/virtual_disk.h"
-#include "sim/engine/trace.h"
 #include "sim/systems/system.h"
+#include "sim/trace.h"
 
 namespace brokersim {
 

@@ -2,8 +2,7 @@
 #include "sim/kernel/reported_logs.h"
 
 #include "broker_core/base/hash.h"
-#include "sim/engine/content_hash.h"
-#include "sim/engine/observer.h"
+#include "sim/observer.h"
 
 #include <fmt/format.h>
 
@@ -162,7 +161,7 @@ void ReportedLogs::follows(std::uint32_t node, std::uint64_t term) {
 
 void ReportedLogs::check_identity(std::uint32_t node, std::uint64_t index, std::uint64_t term,
                                   std::string_view data) {
-    Identity const found{content_hash(broker::as_bytes(data)), log(node).term_at(index - 1)};
+    Identity const found{broker::hash_bytes(broker::as_bytes(data)), log(node).term_at(index - 1)};
     trace_.fold(found.content ^ term);
     Identity& known = identities_.try_emplace({index, term}, found).first->second;
     bool const is_same =

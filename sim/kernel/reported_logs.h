@@ -6,9 +6,9 @@
 #pragma once
 
 #include "reports/diagnosis/timeline.h"
-#include "sim/engine/trace.h"
 #include "sim/rules/report.h"
 #include "sim/systems/system.h"
+#include "sim/trace.h"
 
 #include <cstdint>
 #include <deque>

@@ -4,7 +4,7 @@
 #include "scenarios/src/format/run_config.h"
 #include "sim/devices/virtual_network.h"
 #include "sim/engine/scheduler.h"
-#include "sim/engine/trace.h"
+#include "sim/trace.h"
 
 #include <cstdint>
 

@@ -1,8 +1,8 @@
 // Wires the parts of a run of a system, and routes its events.
 #include "sim/kernel/simulation.h"
 
-#include "sim/engine/observer.h"
 #include "sim/faults/active_fault.h"
+#include "sim/observer.h"
 
 #include <fmt/core.h>
 

@@ -5,7 +5,7 @@
 #pragma once
 
 #include "reports/diagnosis/timeline.h"
-#include "reports/history/history.h"
+#include "reports/history.h"
 #include "sim/faults/client_control.h"
 #include "sim/kernel/run_context.h"
 #include "sim/kernel/senders.h"

@@ -1,8 +1,8 @@
 // One process of a system from its start to its end.
 #include "sim/kernel/system_nodes.h"
 
+#include "broker_core/base/hash.h"
 #include "sim/devices/operation_text.h"
-#include "sim/engine/content_hash.h"
 
 #include <fmt/core.h>
 
@@ -158,7 +158,7 @@ void SystemNodes::release(SystemNode& node) {
         if (one.answer) {
             one.answer();
         } else {
-            run_.trace.fold(content_hash(one.datagram));
+            run_.trace.fold(broker::hash_bytes(one.datagram));
             run_.network.datagrams().send(node.host.index(), one.to, std::move(one.datagram), 0,
                                           node.host.incarnation);
         }

@@ -3,7 +3,7 @@ if(NOT RDKAFKA_INCLUDE_DIR OR NOT RDKAFKA_LIBRARY)
     message(STATUS "librdkafka is not installed: `brokersim live` is not built")
     return()
 endif()
-brokersim_library(brokersim_live brokersim::live NOT_IN_RUNS SIM_HEADERS
+brokersim_library(brokersim_live brokersim::live NOT_IN_RUNS
     SOURCES broker_commands.cpp broker_process.cpp broker_socket.cpp cluster_fit.cpp
             coordinator_watch.cpp earlier_rounds.cpp failover.cpp final_read.cpp foreign_brokers.cpp
             foreign_topics.cpp group_requests.cpp host_name.cpp host_references.cpp kafka.cpp
@@ -13,4 +13,5 @@ brokersim_library(brokersim_live brokersim::live NOT_IN_RUNS SIM_HEADERS
             member_log.cpp member_program.cpp observations.cpp playable.cpp probe_gaps.cpp
             proxies.cpp resend_bounds.cpp settling.cpp shell_command.cpp stretch.cpp
             topic_metadata.cpp vanish_watch.cpp
-    LINK brokersim::harness brokersim::run broker::daemon ${RDKAFKA_LIBRARY})
+    LINK brokersim::subjects brokersim::run brokersim::check brokersim::pages broker::daemon
+         ${RDKAFKA_LIBRARY})

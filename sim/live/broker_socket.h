@@ -2,20 +2,18 @@
 // that librdkafka does not offer.
 #pragma once
 
-#include "broker_core/base/bytes.h"
+#include "broker_core/posix/stream.h"
 #include "sim/live/broker_commands.h"
 
 namespace brokersim {
 
-/// The constructor, answers() and exchange() may block for two seconds.
+/// The constructor, answers() and exchange() may block until the timeout.
 class BrokerSocket {
 public:
-    explicit BrokerSocket(const BrokerAddress& broker);
-    BrokerSocket(const BrokerSocket&) = delete;
-    BrokerSocket& operator=(const BrokerSocket&) = delete;
-    ~BrokerSocket();
+    explicit BrokerSocket(const BrokerAddress& broker,
+                          std::chrono::milliseconds timeout = std::chrono::seconds{2});
 
-    [[nodiscard]] bool is_connected() const { return socket_ >= 0; }
+    [[nodiscard]] bool is_connected() const { return is_connected_; }
     /// Whether the broker answers ApiVersions. Connecting is not enough: a port forwarder accepts
     /// connections even if the broker is down.
     [[nodiscard]] bool answers() const;
@@ -27,7 +25,11 @@ public:
     [[nodiscard]] broker::Bytes exchange(broker::ByteSpan request) const;
 
 private:
-    int socket_ = -1;
+    bool send(broker::ByteSpan bytes) const;
+
+    std::chrono::milliseconds timeout_;
+    mutable broker::posix::tcp::iostream stream_;
+    bool is_connected_ = false;
 };
 
 }  // namespace brokersim

@@ -1,7 +1,7 @@
 // Finds the brokers of a cluster, and runs the commands that act on them.
 #include "sim/live/foreign_brokers.h"
 
-#include "files/alike.h"
+#include "files/escape.h"
 #include "sim/harness/scenario_files.h"
 #include "sim/live/broker_socket.h"
 #include "sim/live/host_name.h"

@@ -1,11 +1,11 @@
 // ForeignBrokers: an existing cluster, in which the user's shell commands inject the faults.
 #pragma once
 
-#include "sim/engine/trace.h"
 #include "sim/live/broker_commands.h"
 #include "sim/live/broker_socket.h"
 #include "sim/live/brokers.h"
 #include "sim/live/shell_command.h"
+#include "sim/trace.h"
 
 #include <chrono>
 #include <cstdint>

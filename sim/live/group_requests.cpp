@@ -47,7 +47,7 @@ std::optional<FoundCoordinator> find_coordinator(const BrokerSocket& broker,
     constexpr std::int16_t version = 1;  // the first with an error message
     broker::Bytes const body =
         body_of_answer(broker, protocol::FindCoordinatorRequest{.key = group}, version);
-    auto const answer = protocol::decode_find_coordinator_response(body, version);
+    auto const answer = protocol::decode<protocol::FindCoordinatorResponse>(body, version);
     if (!answer) {
         return std::nullopt;
     }
@@ -66,7 +66,7 @@ std::optional<FoundCoordinator> find_coordinator(const BrokerSocket& broker,
 AdminOutcome list_groups(const BrokerSocket& broker) {
     constexpr std::int16_t version = 1;
     broker::Bytes const body = body_of_answer(broker, protocol::ListGroupsRequest{}, version);
-    auto const answer = protocol::decode_list_groups_response(body, version);
+    auto const answer = protocol::decode<protocol::ListGroupsResponse>(body, version);
     return answer ? outcome_of(answer->error) : AdminOutcome::unanswered;
 }
 
@@ -75,7 +75,7 @@ AdminOutcome describe_group(const BrokerSocket& coordinator, const std::string& 
     protocol::DescribeGroupsRequest request;
     request.groups.push_back(group);
     broker::Bytes const body = body_of_answer(coordinator, request, version);
-    auto const answer = protocol::decode_describe_groups_response(body, version);
+    auto const answer = protocol::decode<protocol::DescribeGroupsResponse>(body, version);
     return answer && answer->groups.size() == 1 ? outcome_of(answer->groups[0].error)
                                                 : AdminOutcome::unanswered;
 }
@@ -85,7 +85,7 @@ AdminOutcome delete_group(const BrokerSocket& coordinator, const std::string& gr
     protocol::DeleteGroupsRequest request;
     request.groups.push_back(group);
     broker::Bytes const body = body_of_answer(coordinator, request, version);
-    auto const answer = protocol::decode_delete_groups_response(body, version);
+    auto const answer = protocol::decode<protocol::DeleteGroupsResponse>(body, version);
     return answer && answer->groups.size() == 1 ? outcome_of(answer->groups[0].error)
                                                 : AdminOutcome::unanswered;
 }
@@ -104,7 +104,7 @@ std::optional<std::vector<std::int64_t>> fetch_offsets(const BrokerSocket& coord
         }
     }
     broker::Bytes const body = body_of_answer(coordinator, request, version);
-    auto const answer = protocol::decode_offset_fetch_response(body, version);
+    auto const answer = protocol::decode<protocol::OffsetFetchResponse>(body, version);
     if (!answer || answer->error != KafkaError::none) {
         return std::nullopt;
     }
@@ -140,7 +140,7 @@ AdminOutcome set_offsets(const BrokerSocket& coordinator, const std::string& gro
         }
     }
     broker::Bytes const body = body_of_answer(coordinator, request, version);
-    auto const answer = protocol::decode_offset_commit_response(body, version);
+    auto const answer = protocol::decode<protocol::OffsetCommitResponse>(body, version);
     if (!answer) {
         return AdminOutcome::unanswered;
     }

@@ -2,13 +2,13 @@
 #include "sim/live/kafka.h"
 
 #include "broker_core/protocol/frame.h"
-#include "reports/history/flat_json.h"
 #include "sim/live/live_error.h"
 
 #include <fmt/core.h>
 
 #include <algorithm>
 #include <array>
+#include <simdjson.h>
 
 namespace brokersim {
 namespace {
@@ -18,27 +18,21 @@ void on_delivery(rd_kafka_t* client, const rd_kafka_message_t* message, void* op
     static_cast<KafkaReports*>(opaque)->delivered(*message);
 }
 
-/// The member `key` of a JSON object; nullptr if it is missing or `object` is nullptr.
-const reports::JsonValue* member_of(const reports::JsonValue* object, const reports::JsonKey& key) {
-    return object != nullptr && object->is_object() ? object->find(key) : nullptr;
-}
-
-std::int64_t integer_or(const reports::JsonValue* value, std::int64_t otherwise) {
-    return value != nullptr && value->is_integer() ? value->integer() : otherwise;
-}
-
 /// Extracts the producer's counters. The per-broker `txretries` is of no use, because it omits
 /// produce requests.
 int on_statistics(rd_kafka_t* client, char* text, std::size_t size, void* opaque) {
     (void)client;
-    reports::FlatJson document;
-    const reports::JsonValue* const all = document.parse({text, size});
-    if (std::int64_t const sent = integer_or(member_of(all, "txmsgs"), -1); sent >= 0) {
-        const reports::JsonValue* const idempotence = member_of(all, "eos");
+    simdjson::dom::parser parser;
+    auto const all = parser.parse(text, size);
+    auto const integer_or = [&](std::string_view pointer, std::int64_t otherwise) {
+        std::int64_t value = 0;
+        return all.at_pointer(pointer).get(value) == simdjson::SUCCESS ? value : otherwise;
+    };
+    if (std::int64_t const sent = integer_or("/txmsgs", -1); sent >= 0) {
         static_cast<KafkaReports*>(opaque)->counted(
             {.transmissions = static_cast<std::uint64_t>(sent),
-             .ids_assigned = integer_or(member_of(idempotence, "epoch_cnt"), 0),
-             .epoch = integer_or(member_of(idempotence, "producer_epoch"), -1)});
+             .ids_assigned = integer_or("/eos/epoch_cnt", 0),
+             .epoch = integer_or("/eos/producer_epoch", -1)});
     }
     return 0;  // librdkafka frees the text
 }

@@ -9,7 +9,7 @@
 #include "sim/live/earlier_rounds.h"
 #include "sim/live/playable.h"
 #include "sim/live/send_limit.h"
-#include "sim/run/run.h"
+#include "sim/run.h"
 
 #include <cstdint>
 #include <functional>

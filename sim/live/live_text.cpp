@@ -3,7 +3,7 @@
 
 #include "broker_core/base/append_text.h"
 #include "files/escape.h"
-#include "reports/judge/check.h"
+#include "reports/check.h"
 #include "reports/pages/client_chart.h"
 #include "reports/pages/page.h"
 #include "sim/harness/run_text.h"

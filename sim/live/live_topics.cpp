@@ -3,16 +3,11 @@
 
 #include "broker_core/protocol/frame.h"
 #include "broker_core/protocol/reassignments.h"
+#include "sim/live/broker_socket.h"
 #include "sim/live/missing.h"
 
 #include <algorithm>
-#include <arpa/inet.h>
-#include <array>
-#include <netinet/in.h>
 #include <numeric>
-#include <sys/socket.h>
-#include <sys/time.h>
-#include <unistd.h>
 #include <utility>
 #include <variant>
 
@@ -20,58 +15,6 @@ namespace brokersim {
 namespace {
 
 using broker::Bytes;
-using broker::ByteSpan;
-
-constexpr timeval timeout{0, 500'000};  // a broker answers such a request at once
-constexpr std::size_t answer_max = 1U << 16U;
-
-class Socket {
-public:
-    Socket() : number_{::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0)} {
-        ::setsockopt(number_, SOL_SOCKET, SO_RCVTIMEO, &timeout, sizeof timeout);
-        ::setsockopt(number_, SOL_SOCKET, SO_SNDTIMEO, &timeout, sizeof timeout);
-    }
-    Socket(const Socket&) = delete;
-    Socket& operator=(const Socket&) = delete;
-    ~Socket() { ::close(number_); }
-    [[nodiscard]] int number() const { return number_; }
-
-private:
-    int number_;
-};
-
-/// Sends a request to a local broker. Returns the response without its length prefix; empty if none
-/// came in time.
-Bytes ask(std::uint16_t port, const Bytes& request) {
-    Socket const socket;
-    sockaddr_in address{};
-    address.sin_family = AF_INET;
-    address.sin_port = htons(port);
-    address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
-    if (::connect(socket.number(), reinterpret_cast<const sockaddr*>(&address), sizeof address) !=
-            0 ||
-        ::send(socket.number(), request.data(), request.size(), MSG_NOSIGNAL) !=
-            static_cast<ssize_t>(request.size())) {
-        return {};
-    }
-    Bytes received;
-    while (received.size() < answer_max) {
-        auto const frame = broker::protocol::next_frame(received, answer_max);
-        if (!frame) {
-            return {};
-        }
-        if (*frame) {
-            return Bytes{(*frame)->begin(), (*frame)->end()};
-        }
-        std::array<std::byte, 4096> bytes;
-        ssize_t const count = ::recv(socket.number(), bytes.data(), bytes.size(), 0);
-        if (count <= 0) {
-            return {};
-        }
-        received.insert(received.end(), bytes.begin(), bytes.begin() + count);
-    }
-    return {};
-}
 
 /// Whether the answer accepts the change of its only partition.
 bool accepts(const Bytes& answer, std::int16_t version) {
@@ -80,8 +23,8 @@ bool accepts(const Bytes& answer, std::int16_t version) {
         return false;
     }
     // The header ends with an empty list of tagged fields.
-    auto const body =
-        broker::protocol::decode_alter_reassignments_response(frame->body.subspan(1), version);
+    auto const body = broker::protocol::decode<protocol::AlterReassignmentsResponse>(
+        frame->body.subspan(1), version);
     return body && body->error == broker::protocol::KafkaError::none && body->topics.size() == 1 &&
            body->topics[0].partitions.size() == 1 &&
            body->topics[0].partitions[0].error == broker::protocol::KafkaError::none;
@@ -129,7 +72,9 @@ AdminControl::Reply LiveTopics::reassign(const MoveOrder& order) {
     broker::protocol::append_request(
         bytes, {.api_version = version, .client_id = "brokersim-admin"}, message);
     auto const host = static_cast<std::size_t>(asked - hosts_.begin());
-    return accepts(ask(ports_[host], bytes), version) ? Reply::accepted : Reply::refused;
+    // A broker answers such a request at once.
+    BrokerSocket const socket{{0, "127.0.0.1", ports_[host]}, std::chrono::milliseconds{500}};
+    return accepts(socket.exchange(bytes), version) ? Reply::accepted : Reply::refused;
 }
 
 void LiveTopics::request(std::uint32_t, std::uint32_t, RequestWord, std::uint64_t) {

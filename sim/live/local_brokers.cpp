@@ -22,8 +22,8 @@ std::string local_address(std::uint16_t port) {
 std::string last_log_line(const std::string& path) {
     TextInput log{path};
     std::string last;
-    for (std::string line; std::getline(log, line);) {
-        last = line;
+    while (auto const line = log.next_line()) {
+        last = *line;
     }
     return last.empty() ? "" : fmt::format(", after \"{}\"", last);
 }
@@ -63,20 +63,10 @@ LocalBrokers::LocalBrokers(const Setting& setting, Proxies& proxies, Executables
     }
 }
 
-/// A socket that is bound and does not listen refuses connections, lets a broker bind its port,
-/// and keeps the system from choosing that port for any other socket.
-std::uint16_t LocalBrokers::reserve_port() {
-    auto reservation = broker::posix::Listener::bind({"127.0.0.1", 0});
-    if (!reservation) {
-        throw LiveError{ExitCode::environment, "this machine has no free port for a broker"};
-    }
-    return reservations_.emplace_back(std::move(*reservation)).port();
-}
-
 void LocalBrokers::choose_ports(Proxies& proxies) {
     for (std::uint32_t i = 0; i < locals_.size(); ++i) {
-        locals_[i].port_for_clients = reserve_port();
-        locals_[i].port_for_brokers = reserve_port();
+        locals_[i].port_for_clients = proxies.reserve_port();
+        locals_[i].port_for_brokers = proxies.reserve_port();
         locals_[i].proxy = proxies.open(std::nullopt, i, locals_[i].port_for_clients);
     }
 }

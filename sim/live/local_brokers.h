@@ -2,7 +2,6 @@
 // proxies of the run.
 #pragma once
 
-#include "broker_core/posix/listener.h"
 #include "sim/clients/setting.h"
 #include "sim/live/broker_process.h"
 #include "sim/live/brokers.h"
@@ -54,14 +53,12 @@ private:
         std::uint32_t starts = 0;
         std::unique_ptr<BrokerProcess> process;  // the most recently started process
     };
-    std::uint16_t reserve_port();
     void choose_ports(Proxies& proxies);
     [[nodiscard]] std::string path_of(std::uint32_t broker, const std::string& what) const;
 
     Executables executables_;
     std::string folder_;
     /// Bound sockets that keep the brokers' ports reserved across restarts.
-    std::vector<broker::posix::Listener> reservations_;
     std::vector<Local> locals_;
 };
 

@@ -8,50 +8,18 @@
 #include <fmt/core.h>
 
 #include <algorithm>
-#include <arpa/inet.h>
 #include <array>
-#include <cerrno>
+#include <boost/asio/steady_timer.hpp>
 #include <charconv>
-#include <cstring>
-#include <netinet/in.h>
-#include <netinet/tcp.h>
-#include <sys/socket.h>
-#include <unistd.h>
 #include <utility>
 
 namespace brokersim {
 namespace {
 
+using broker::posix::tcp;
+
 constexpr std::size_t held_max = 1U << 20U;  // bytes buffered per direction before reading stops
 constexpr std::string_view client_prefix = "brokersim-";
-
-sockaddr_in loopback(std::uint16_t port) {
-    sockaddr_in address{};
-    address.sin_family = AF_INET;
-    address.sin_port = htons(port);
-    address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
-    return address;
-}
-
-void set_no_delay(int socket) {
-    int const yes = 1;
-    ::setsockopt(socket, IPPROTO_TCP, TCP_NODELAY, &yes, sizeof yes);
-}
-
-/// Closes the socket with a TCP reset.
-void close_with_reset(int socket) {
-    if (socket >= 0) {
-        linger const at_once{1, 0};
-        ::setsockopt(socket, SOL_SOCKET, SO_LINGER, &at_once, sizeof at_once);
-        ::close(socket);
-    }
-}
-
-void close_if_open(int socket) {
-    if (socket >= 0) {
-        ::close(socket);
-    }
-}
 
 /// The client id in the header of a Kafka request; nullopt: it is not complete yet.
 std::optional<std::string_view> client_id_of(std::string_view request) {
@@ -83,32 +51,22 @@ Proxies::Proxies(const Setting& setting, std::function<void(std::uint32_t)> on_a
       times_{setting.config.seed, setting.config.latency, setting.config.client_latency,
              setting.scheduler, setting.network.links()} {}
 
-Proxies::~Proxies() {
-    for (const Relay& relay : relays_) {
-        close_if_open(relay.near);
-        close_if_open(relay.far);
+std::uint16_t Proxies::reserve_port() {
+    auto port = broker::posix::bind_port(context_, {"127.0.0.1", 0});
+    if (!port) {
+        throw LiveError{ExitCode::environment, "this machine has no free port"};
     }
-    for (const Listener& listener : listeners_) {
-        ::close(listener.socket);
-    }
+    return ports_.emplace_back(std::move(*port)).local_endpoint().port();
 }
 
 std::uint16_t Proxies::open(std::optional<std::uint32_t> from, std::uint32_t broker,
                             std::uint16_t target_port) {
-    int const socket = ::socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
-    sockaddr_in address = loopback(0);
-    socklen_t size = sizeof address;
-    auto* const generic = reinterpret_cast<sockaddr*>(&address);
-    constexpr int waiting_max = 64;
-    if (socket < 0 || ::bind(socket, generic, size) != 0 || ::listen(socket, waiting_max) != 0 ||
-        ::getsockname(socket, generic, &size) != 0) {
-        int const why = errno;
-        close_if_open(socket);
-        throw LiveError{ExitCode::environment,
-                        fmt::format("no port for a proxy: {}", std::strerror(why))};
+    std::uint16_t const port = reserve_port();
+    if (!broker::posix::listen_on(ports_.back())) {
+        throw LiveError{ExitCode::environment, "a proxy cannot listen on its port"};
     }
-    listeners_.push_back(Listener{socket, from, broker, target_port});
-    return ntohs(address.sin_port);
+    listeners_.push_back(Listener{ports_.back(), from, broker, target_port});
+    return port;
 }
 
 // -------------------------------------------------------------------------------------------------
@@ -188,8 +146,8 @@ void Proxies::identify(Relay& relay, std::string_view bytes) {
 // Sockets
 
 void Proxies::accept_at(const Listener& listener) {
-    int const near = ::accept4(listener.socket, nullptr, nullptr, SOCK_NONBLOCK | SOCK_CLOEXEC);
-    if (near < 0) {
+    Stream near{tcp::socket{context_}};
+    if (broker::posix::error_code ignored; !near.accept(listener.port, ignored)) {
         return;
     }
     Links& links = setting_.network.links();
@@ -198,12 +156,11 @@ void Proxies::accept_at(const Listener& listener) {
             fault.strikes(broker_bit(listener.broker), 0)) {
             ++fault.chances;
             links.mark_effective(fault.element);
-            close_with_reset(near);
+            near.abort();
             return;
         }
     }
-    set_no_delay(near);
-    Relay relay{.listener = &listener, .near = near};
+    Relay relay{&listener, std::move(near), {tcp::socket{context_}}};
     std::uint32_t const from = listener.from.value_or(0);
     relay.known = listener.from.has_value();
     relay.upstream.from = relay.downstream.to = from;
@@ -211,28 +168,22 @@ void Proxies::accept_at(const Listener& listener) {
     relays_.push_back(std::move(relay));
 }
 
-bool Proxies::connect_to_broker(Relay& relay) {
-    relay.far = ::socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
-    if (relay.far < 0) {
-        return false;
+void Proxies::await(Stream& source, Relay& relay, Flow& flow) {
+    if (!source.ended && flow.held < held_max) {
+        broker::posix::await(source.socket, tcp::socket::wait_read, source.awaits_input,
+                             [this, &source, &relay, &flow] { receive(source, relay, flow); });
     }
-    set_no_delay(relay.far);
-    sockaddr_in const address = loopback(relay.listener->target_port);
-    return ::connect(relay.far, reinterpret_cast<const sockaddr*>(&address), sizeof address) == 0 ||
-           errno == EINPROGRESS;
+    if (source.has_output()) {
+        broker::posix::await(source.socket, tcp::socket::wait_write, source.awaits_room, [] {});
+    }
 }
 
-void Proxies::receive(int socket, Relay& relay, Flow& flow) {
+void Proxies::receive(Stream& source, Relay& relay, Flow& flow) {
     std::array<char, 65536> bytes;
-    ssize_t const count = ::recv(socket, bytes.data(), bytes.size(), 0);
-    if (count < 0 && (errno == EAGAIN || errno == EINTR)) {
+    std::string_view const taken{bytes.data(), source.receive(as_writable_bytes(std::span{bytes}))};
+    if (taken.empty() || relay.silent) {
         return;
     }
-    if (count <= 0) {
-        flow.ended = true;
-        return;
-    }
-    std::string_view const taken{bytes.data(), static_cast<std::size_t>(count)};
     bool const asks = &flow == &relay.upstream;
     relay.awaits = asks;
     if (asks && !relay.known) {
@@ -242,40 +193,23 @@ void Proxies::receive(int socket, Relay& relay, Flow& flow) {
     }
 }
 
-bool Proxies::forward(int socket, Flow& flow) {
-    flow.congested = false;
-    while (!flow.chunks.empty() && flow.chunks.front().due <= setting_.now()) {
-        const Chunk& chunk = flow.chunks.front();
-        std::size_t const left = chunk.bytes.size() - flow.sent;
-        ssize_t const count =
-            ::send(socket, chunk.bytes.data() + flow.sent, left, MSG_NOSIGNAL | MSG_DONTWAIT);
-        if (count < 0 && (errno == EAGAIN || errno == ENOTCONN)) {
-            flow.congested = true;
+bool Proxies::forward(Stream& target, Flow& flow) {
+    while (target.flush()) {
+        if (target.has_output() || flow.chunks.empty() ||
+            flow.chunks.front().due > setting_.now()) {
             return true;
         }
-        if (count < 0) {
-            return errno == EINTR;
-        }
-        flow.sent += static_cast<std::size_t>(count);
-        if (flow.sent == chunk.bytes.size()) {
-            flow.held -= chunk.bytes.size();
-            flow.sent = 0;
-            flow.chunks.pop_front();
-        }
+        broker::append(target.out, broker::as_bytes(flow.chunks.front().bytes));
+        flow.held -= target.unsent();
+        flow.chunks.pop_front();
     }
-    return true;
+    return false;
 }
 
-bool Proxies::serve(Relay& relay, const pollfd& near, const pollfd& far) {
+bool Proxies::serve(Relay& relay) {
     if (relay.silent) {
         // A half-open connection stays until the run ends, so that neither side notices.
         return true;
-    }
-    if (near.revents != 0) {
-        receive(relay.near, relay, relay.upstream);
-    }
-    if (far.revents != 0) {
-        receive(relay.far, relay, relay.downstream);
     }
     for (Flow* const flow : {&relay.upstream, &relay.downstream}) {
         if (!relay.known || is_held(*flow)) {
@@ -285,19 +219,23 @@ bool Proxies::serve(Relay& relay, const pollfd& near, const pollfd& far) {
         bool const to_broker = flow == &relay.upstream;
         if (due && to_broker) {
             on_arrival_(relay.listener->broker);
-            if (relay.far < 0 && !connect_to_broker(relay)) {
+            if (!relay.far.socket.is_open() &&
+                !relay.far.connect(
+                    {boost::asio::ip::address_v4::loopback(), relay.listener->target_port})) {
                 return false;
             }
         }
-        if (due && !forward(to_broker ? relay.far : relay.near, *flow)) {
+        Stream& target = to_broker ? relay.far : relay.near;
+        if (!forward(target, *flow)) {
             return false;
         }
-        if (flow->ended && flow->chunks.empty()) {
+        if ((to_broker ? relay.near : relay.far).ended && flow->chunks.empty() &&
+            !target.has_output()) {
             // One side has closed the connection, and the other has received everything.
             return false;
         }
     }
-    return relay.known || !relay.upstream.ended;
+    return relay.known || !relay.near.ended;
 }
 
 Duration Proxies::until_due(Duration timeout) const {
@@ -306,8 +244,7 @@ Duration Proxies::until_due(Duration timeout) const {
             continue;
         }
         for (const Flow* const flow : {&relay.upstream, &relay.downstream}) {
-            if (!flow->chunks.empty() && !flow->congested &&
-                flow->chunks.front().due > setting_.now()) {
+            if (!flow->chunks.empty() && flow->chunks.front().due > setting_.now()) {
                 timeout = std::min(timeout, flow->chunks.front().due - setting_.now());
             }
         }
@@ -316,47 +253,25 @@ Duration Proxies::until_due(Duration timeout) const {
 }
 
 void Proxies::work(Duration timeout) {
-    std::vector<pollfd> polled;
-    for (const Listener& listener : listeners_) {
-        polled.push_back(pollfd{listener.socket, POLLIN, 0});
+    for (Listener& listener : listeners_) {
+        broker::posix::await(listener.port, tcp::socket::wait_read, listener.awaits_connection,
+                             [this, &listener] { accept_at(listener); });
     }
-    // Omit a descriptor that is neither read nor written: its hang-up would wake poll() again and
-    // again.
-    auto const add = [&polled](int socket, const Flow& from_it, const Flow& to_it) {
-        bool const reads = !from_it.ended && from_it.held < held_max;
-        auto const events =
-            static_cast<short>((reads ? POLLIN : 0) | (to_it.congested ? POLLOUT : 0));
-        polled.push_back(pollfd{events == 0 ? -1 : socket, events, 0});
-    };
-    for (const Relay& relay : relays_) {
-        if (relay.silent) {
-            polled.insert(polled.end(), 2, pollfd{-1, 0, 0});
-            continue;
-        }
-        add(relay.near, relay.upstream, relay.downstream);
-        add(relay.far, relay.downstream, relay.upstream);
-    }
-    constexpr std::int64_t second = 1'000'000'000;
-    std::int64_t const wait = std::max<std::int64_t>(until_due(timeout).nanoseconds(), 0);
-    timespec const limit{wait / second, wait % second};
-    ::ppoll(polled.data(), polled.size(), &limit, nullptr);
-
-    std::size_t at = listeners_.size();
-    for (auto relay = relays_.begin(); relay != relays_.end(); at += 2) {
-        if (serve(*relay, polled[at], polled[at + 1])) {
-            ++relay;
-            continue;
-        }
-        close_if_open(relay->near);
-        close_if_open(relay->far);
-        relay = relays_.erase(relay);
-    }
-    std::size_t place = 0;
-    for (const Listener& listener : listeners_) {
-        if (polled[place++].revents != 0) {
-            accept_at(listener);
+    for (Relay& relay : relays_) {
+        if (!relay.silent) {
+            await(relay.near, relay, relay.upstream);
+            await(relay.far, relay, relay.downstream);
         }
     }
+    // A timer, because latencies are shorter than the milliseconds of run_one_for().
+    boost::asio::steady_timer timer{context_,
+                                    std::chrono::nanoseconds{until_due(timeout).nanoseconds()}};
+    timer.async_wait([](broker::posix::error_code) {});
+    context_.restart();
+    context_.run_one();
+    timer.cancel();
+    context_.poll();
+    relays_.remove_if([this](Relay& relay) { return !serve(relay); });
 }
 
 void Proxies::end_delays() {
@@ -392,11 +307,11 @@ std::uint32_t Proxies::silence(std::uint32_t client) {
 
 std::uint32_t Proxies::reset(std::uint32_t client) {
     std::uint32_t broken = 0;
-    std::erase_if(relays_, [&](const Relay& relay) {
+    relays_.remove_if([&](Relay& relay) {
         bool const hit = is_asked_by(client, relay);
         if (hit) {
-            close_with_reset(relay.near);
-            close_with_reset(relay.far);
+            relay.near.abort();
+            relay.far.abort();
             ++broken;
         }
         return hit;

@@ -7,6 +7,7 @@
 // request. Bytes are never lost while a connection lasts: a cut holds them back, as TCP does.
 #pragma once
 
+#include "broker_core/posix/stream.h"
 #include "sim/clients/setting.h"
 #include "sim/devices/travel_times.h"
 
@@ -15,7 +16,6 @@
 #include <functional>
 #include <list>
 #include <optional>
-#include <poll.h>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -29,15 +29,16 @@ class Proxies {
 public:
     /// on_arrival: called with a broker (0-based) when bytes reach it.
     Proxies(const Setting& setting, std::function<void(std::uint32_t)> on_arrival);
-    Proxies(const Proxies&) = delete;
-    Proxies& operator=(const Proxies&) = delete;
-    ~Proxies();
 
     /// Opens a proxy port through which the broker `from` reaches `broker`, and returns it. If
     /// `from` is nullopt, the port is for clients. target_port: where `broker` itself listens on
     /// this machine. Throws LiveError.
     std::uint16_t open(std::optional<std::uint32_t> from, std::uint32_t broker,
                        std::uint16_t target_port);
+
+    /// A port that is bound and does not listen refuses connections, lets a broker bind it too, and
+    /// keeps the system from choosing it for any other socket. Throws LiveError.
+    std::uint16_t reserve_port();
 
     /// Waits at most `timeout` for socket activity, then forwards the bytes that the links allow.
     void work(Duration timeout);
@@ -50,11 +51,15 @@ public:
     void end_delays();
 
 private:
+    using Stream = broker::posix::Stream;
+    using Acceptor = broker::posix::tcp::acceptor;
+
     struct Listener {
-        int socket;
+        Acceptor& port;
         std::optional<std::uint32_t> from;
         std::uint32_t broker;
         std::uint16_t target_port;
+        bool awaits_connection = false;
     };
     struct Chunk {
         Time due;
@@ -65,16 +70,13 @@ private:
         std::uint32_t from = 0;  // indexes into the link table, which has brokers and clients
         std::uint32_t to = 0;
         std::deque<Chunk> chunks;
-        std::size_t sent = 0;    // bytes of the first chunk that are already forwarded
-        std::size_t held = 0;    // the total size of the chunks
-        Time lane_free;          // when a bandwidth limit will have let the last chunk through
-        bool ended = false;      // its source has closed the connection
-        bool congested = false;  // the target's socket is not writable yet
+        std::size_t held = 0;  // the total size of the chunks
+        Time lane_free;        // when a bandwidth limit will have let the last chunk through
     };
     struct Relay {
         const Listener* listener;
-        int near;           // the socket to the side that connected
-        int far = -1;       // the socket to the broker; -1 until the first bytes are forwarded
+        Stream near;        // to the side that connected
+        Stream far;         // to the broker; not open until the first bytes are forwarded
         std::string first;  // a client's first bytes, buffered until its client id is complete
         bool known = false;
         bool awaits = false;  // a request was received, and no response since
@@ -84,11 +86,11 @@ private:
     };
 
     void accept_at(const Listener& listener);
-    void receive(int socket, Relay& relay, Flow& flow);
-    /// Each of these three returns false if the connection has ended.
-    bool serve(Relay& relay, const pollfd& near, const pollfd& far);
-    bool forward(int socket, Flow& flow);
-    bool connect_to_broker(Relay& relay);
+    void await(Stream& source, Relay& relay, Flow& flow);
+    void receive(Stream& source, Relay& relay, Flow& flow);
+    /// These two return false if the connection has ended.
+    bool serve(Relay& relay);
+    bool forward(Stream& target, Flow& flow);
     void enqueue(Flow& flow, std::string_view bytes);
     void identify(Relay& relay, std::string_view bytes);
     /// Whether the connection belongs to this client, and has a request or response in flight.
@@ -101,6 +103,8 @@ private:
     Setting setting_;
     std::function<void(std::uint32_t)> on_arrival_;
     TravelTimes times_;
+    boost::asio::io_context context_{1};
+    std::list<Acceptor> ports_;
     std::list<Listener> listeners_;
     std::list<Relay> relays_;
 };

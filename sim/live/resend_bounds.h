@@ -6,7 +6,7 @@
 #pragma once
 
 #include "broker_core/base/time.h"
-#include "reports/history/history.h"
+#include "reports/history.h"
 
 #include <cstdint>
 #include <vector>

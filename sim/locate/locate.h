@@ -2,7 +2,7 @@
 #pragma once
 
 #include "sim/locate/suspicion.h"
-#include "sim/run/run.h"
+#include "sim/run.h"
 
 #include <cstdint>
 #include <expected>

@@ -10,7 +10,8 @@ namespace brokersim {
 std::expected<ListedRuns, std::string> ListedRuns::read(const std::string& path) {
     ListedRuns list;
     TextInput file{path};
-    for (std::string line; std::getline(file, line);) {
+    while (auto const next = file.next_line()) {
+        std::string const line{*next};
         std::optional<ListedRun> run = read_listed_run(line);
         if (!run) {
             return std::unexpected(fmt::format("{}:{}: the line is not CPU_NS SEED SCENARIO", path,

@@ -32,7 +32,8 @@ std::unexpected<BuildError> wrong_patch(std::string text) {
 /// The value of a line KEY:TYPE=VALUE of a CMake cache; empty: there is none.
 std::string cached(const files::path& cache, std::string_view key) {
     TextInput file{cache.string()};
-    for (std::string line; std::getline(file, line);) {
+    while (auto const next = file.next_line()) {
+        std::string const line{*next};
         std::size_t const equals = line.find('=');
         if (line.starts_with(key) && line.substr(key.size(), 1) == ":" &&
             equals != std::string::npos) {
@@ -156,8 +157,7 @@ std::expected<std::string, BuildError> build_patched(const PatchFile& patch,
         return wrong_patch(stale);
     }
     // The archives must be built from the same sources as the patched copy.
-    Captured const current =
-        run_captured({tree.ninja, "-C", tree.folder, ninja_jobs(), std::string{linked}});
+    Captured const current = run_ninja(tree.folder, {std::string{linked}});
     if (current.code != 0) {
         return unsupported("the build fails:\n" + current.output);
     }

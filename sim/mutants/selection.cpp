@@ -3,10 +3,10 @@
 
 #include "files/text_input.h"
 #include "files/write_file.h"
+#include "scenarios/parser.h"
 #include "scenarios/src/format/library.h"
 #include "scenarios/src/format/properties.h"
-#include "scenarios/src/format/writer.h"
-#include "scenarios/src/load/parser.h"
+#include "scenarios/writer.h"
 #include "sim/harness/scenario_files.h"
 #include "sim/mutants/needs.h"
 #include "sim/mutants/patched_build.h"
@@ -301,7 +301,8 @@ std::expected<std::vector<PatchFile>, ExitCode> select(const std::vector<PatchFi
 std::vector<ImpossibleBug> read_impossible() {
     std::vector<ImpossibleBug> bugs;
     TextInput file{(files::path{folder} / "impossible.txt").string()};
-    for (std::string line; std::getline(file, line);) {
+    while (auto const next = file.next_line()) {
+        std::string const line{*next};
         std::size_t const space = line.find(' ');
         std::size_t const colon = line.find(": ", space);
         if (colon != std::string::npos) {

@@ -1,4 +1,4 @@
-brokersim_library(brokersim_oracle brokersim::oracle SIM_HEADERS
+brokersim_library(brokersim_oracle brokersim::oracle
     HOT disk/disk_log.cpp disk/intact_bytes.cpp disk/segment.cpp disk_truth.cpp loss_ledger.cpp
         model/entry.cpp model/info_log.cpp model/partition_model.cpp model/producer_order.cpp
         answer_events.cpp event_stream.cpp fact_events.cpp node_records.cpp step_events.cpp

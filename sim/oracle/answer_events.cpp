@@ -101,7 +101,7 @@ Flaw publish_parts(Stream& stream, const AtBroker& at, const RequestTag& request
 }
 
 Flaw publish_fetch(Stream& stream, const AtBroker& at, const RequestTag& request, ByteSpan body) {
-    auto const response = protocol::decode_fetch_response(body, request.version);
+    auto const response = protocol::decode<protocol::FetchResponse>(body, request.version);
     if (!response) {
         return Flaw::unreadable;
     }
@@ -122,7 +122,7 @@ Flaw publish_fetch(Stream& stream, const AtBroker& at, const RequestTag& request
 
 Flaw publish_metadata(Stream& stream, const AtBroker& at, const RequestTag& request,
                       ByteSpan body) {
-    auto const response = protocol::decode_metadata_response(body, request.version);
+    auto const response = protocol::decode<protocol::MetadataResponse>(body, request.version);
     if (!response) {
         return Flaw::unreadable;
     }
@@ -139,13 +139,15 @@ Flaw publish_metadata(Stream& stream, const AtBroker& at, const RequestTag& requ
 Flaw publish_body(Stream& stream, const AtBroker& at, const RequestTag& request, ByteSpan body) {
     switch (request.kind) {
         case RequestKind::produce:
-            return publish_parts(stream, at, request,
-                                 protocol::decode_produce_response(body, request.version));
+            return publish_parts(
+                stream, at, request,
+                protocol::decode<protocol::ProduceResponse>(body, request.version));
         case RequestKind::fetch:
             return publish_fetch(stream, at, request, body);
         case RequestKind::list_offsets:
-            return publish_parts(stream, at, request,
-                                 protocol::decode_list_offsets_response(body, request.version));
+            return publish_parts(
+                stream, at, request,
+                protocol::decode<protocol::ListOffsetsResponse>(body, request.version));
         case RequestKind::metadata:
             return publish_metadata(stream, at, request, body);
         case RequestKind::admin:  // R31 and G6 read these

@@ -40,6 +40,7 @@
 #include "broker_core/base/tuning.h"
 #include "sim/oracle/disk_truth.h"
 #include "sim/oracle/lost_entries.h"
+#include "sim/rules/violation.h"
 
 #include <cstdint>
 #include <map>
@@ -68,12 +69,6 @@ enum class LossReason : std::uint8_t {
     within_budget,
     /// The node found the damage itself, and grants no vote until its log is repaired.
     under_repair,
-};
-
-/// Damage beyond the budget, which the scenario allowed.
-struct BudgetExcess {
-    broker::Time at;
-    std::string text;  // which damage, on which broker, and the rule that it exceeded
 };
 
 /// Nodes are numbered from 1.

@@ -16,3 +16,5 @@ set_source_files_properties(source_id.cpp PROPERTIES SKIP_PRECOMPILE_HEADERS ON
 # For the programs that hold several planted bugs (faults/mutants/CMakeLists.txt).
 add_library(brokersim_name_from_link OBJECT EXCLUDE_FROM_ALL name_from_link.cpp)
 target_link_libraries(brokersim_name_from_link PUBLIC brokersim::process)
+brokersim_compile_fast(brokersim_name_from_link)
+target_precompile_headers(brokersim_name_from_link REUSE_FROM broker_base)

@@ -9,6 +9,19 @@
 #include <filesystem>
 
 namespace brokersim {
+namespace {
+
+std::string_view planted_prefix = "brokersim-";
+
+}  // namespace
+
+void name_planted_programs(std::string_view prefix) {
+    planted_prefix = prefix;
+}
+
+std::string planted_program(const std::string& name) {
+    return std::string{planted_prefix} + name;
+}
 
 std::string_view planted_mutant() {
     return planted_name();
@@ -28,7 +41,7 @@ std::string mutant_executable(const std::string& name) {
         folder = installed_files().empty() ? folder / "mutants"
                                            : folder.parent_path() / "lib" / "brokersim";
     }
-    std::filesystem::path const path = folder / ("brokersim-" + name);
+    std::filesystem::path const path = folder / planted_program(name);
     return std::filesystem::exists(path, error) ? path.string() : "";
 }
 

@@ -16,4 +16,9 @@ std::string mutant_name(const std::string& plant);
 /// Path of the link brokersim-NAME in this build or installation; empty if it does not exist.
 std::string mutant_executable(const std::string& name);
 
+/// The name of the program with this planted bug, and of its target: "brokersim-NAME", unless a
+/// program with fewer commands has chosen another prefix. That must be a literal.
+std::string planted_program(const std::string& name);
+void name_planted_programs(std::string_view prefix);
+
 }  // namespace brokersim

@@ -6,13 +6,13 @@
 #include "sim/planted/source_id.h"
 #include "sim/process/own_executable.h"
 #include "sim/process/print.h"
-#include "sim/process/run_program.h"
 #include "sim/process/worker_count.h"
 #include "sim/process/worker_process.h"
 
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <chrono>
 #include <fcntl.h>
 #include <filesystem>
 #include <set>
@@ -78,8 +78,20 @@ std::string how_to_build_mutants() {
                  "cmake --install build/release --prefix PREFIX --component planted`\n";
 }
 
-std::string ninja_jobs() {
-    return fmt::format("-j{}", count_workers().workers);
+Captured run_ninja(const std::string& folder, const std::vector<std::string>& arguments) {
+    std::vector<std::string> command = {"env", "NINJA_STATUS=[%f/%t] ", "ninja", "-C", folder};
+    command.push_back(fmt::format("-j{}", count_workers().workers));
+    command.append_range(arguments);
+    constexpr std::chrono::seconds pause{10};
+    auto next = std::chrono::steady_clock::now() + pause;
+    return run_captured(command, Streams::both, nullptr, [&](std::string_view output) {
+        if (std::chrono::steady_clock::now() < next || !output.contains("\n[")) {
+            return;
+        }
+        output.remove_prefix(output.rfind("\n[") + 2);
+        say(fmt::format("brokersim: built {}\n", output.substr(0, output.find(']'))));
+        next = std::chrono::steady_clock::now() + pause;
+    });
 }
 
 bool can_build_mutants() {
@@ -110,15 +122,15 @@ void build_mutants(std::vector<std::string> names) {
     say(names.size() == 1 ? fmt::format("brokersim: building the planted bug {}\n", names.front())
                           : fmt::format("brokersim: building {} planted bugs\n", names.size()));
     // A patch that no longer applies must not stop the others.
-    std::vector<std::string> command = {"ninja", "-C", folder.string(), "-k", "0", ninja_jobs()};
+    std::vector<std::string> command = {"-k", "0"};
     for (const std::string& name : names) {
-        command.push_back("brokersim-" + name);
+        command.push_back(planted_program(name));
     }
-    run_captured(command);
+    run_ninja(folder, command);
     std::erase_if(names, is_current);
     failed.insert(names.begin(), names.end());
     for (const std::string& name : names) {
-        Captured const built = run_captured({"ninja", "-C", folder.string(), "brokersim-" + name});
+        Captured const built = run_ninja(folder, {planted_program(name)});
         say(fmt::format("brokersim: the planted bug {} cannot be built: {}\n", name,
                         built.code != 0 ? cause_in(built.output)
                                         : "the sources have changed since brokersim was built"));
@@ -132,7 +144,7 @@ std::string build_target(const std::string& target) {
     std::filesystem::path const folder = build_folder();
     BuildLock const lock{folder};
     say(fmt::format("brokersim: building {}\n", target));
-    Captured const built = run_captured({"ninja", "-C", folder.string(), ninja_jobs(), target});
+    Captured const built = run_ninja(folder, {target});
     return built.code == 0 ? "" : cause_in(built.output);
 }
 
@@ -152,8 +164,7 @@ std::string mutant_for_debugger(const std::string& name) {
     if (can_build_mutants() && is_current(name)) {
         std::filesystem::path const folder = build_folder();
         BuildLock const lock{folder};
-        if (run_captured({"ninja", "-C", folder.string(), ninja_jobs(), "debug-" + name}).code ==
-            0) {
+        if (run_ninja(folder, {"debug-" + name}).code == 0) {
             return (folder / "sim" / "mutants" / ("debug-" + name)).string();
         }
     }

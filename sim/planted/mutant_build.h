@@ -1,6 +1,8 @@
 // Builds the program of a planted bug on demand, when a scenario first plants that bug.
 #pragma once
 
+#include "sim/process/run_program.h"
+
 #include <string>
 #include <string_view>
 #include <vector>
@@ -28,8 +30,9 @@ std::string mutant_for_debugger(const std::string& name);
 /// Builds a target of ninja, if this is a build folder. Returns why that failed, or "".
 std::string build_target(const std::string& target);
 
-/// The option that lets ninja run as many compilers as fit. Its own default ignores memory limits.
-std::string ninja_jobs();
+/// Runs ninja with as many compilers as fit; its own default ignores memory limits. Prints its
+/// progress every ten seconds.
+Captured run_ninja(const std::string& folder, const std::vector<std::string>& arguments);
 
 /// The path of brokersim-search, whose broker reports its coverage. Builds it if necessary. Empty
 /// if there is none of the same sources as this program.

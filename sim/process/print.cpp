@@ -1,7 +1,7 @@
 // Filters and colours the output of commands.
 #include "sim/process/print.h"
 
-#include "files/console.h"
+#include "files/escape.h"
 #include "files/output.h"
 #include "sim/process/colour.h"
 #include "sim/process/environment.h"

@@ -148,7 +148,7 @@ void become_executable(const std::string& path, const std::vector<std::string>& 
 }
 
 Captured run_captured(const std::vector<std::string>& command, Streams streams,
-                      const StopSignal* stop) {
+                      const StopSignal* stop, const std::function<void(std::string_view)>& watch) {
     using Errors = SubprocessOptions::Errors;
     Subprocess child{Program{command.front(), command},
                      {.output = SubprocessOptions::Output::pipe,
@@ -162,6 +162,9 @@ Captured run_captured(const std::vector<std::string>& command, Streams streams,
         }
         Subprocess::wait_for_output({&child});
         child.read(output);
+        if (watch) {
+            watch(output);
+        }
     }
     return {child.wait().shell_code(), std::move(output)};
 }

@@ -38,8 +38,9 @@ struct Captured {
 };
 enum class Streams : std::uint8_t { both, output_only };
 /// Runs a command found by its path or in PATH, and keeps what it prints. Sends it SIGTERM when
-/// `stop` is asked.
+/// `stop` is asked. Shows `watch` all of the output whenever it may have grown.
 Captured run_captured(const std::vector<std::string>& command, Streams streams = Streams::both,
-                      const StopSignal* stop = nullptr);
+                      const StopSignal* stop = nullptr,
+                      const std::function<void(std::string_view)>& watch = {});
 
 }  // namespace brokersim

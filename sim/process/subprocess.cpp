@@ -1,5 +1,7 @@
-// Forks and executes. Between the two, the child makes only async-signal-safe calls.
+// GLib starts programs. No library runs a function in a copy of the process, so that calls fork().
 #include "sim/process/subprocess.h"
+
+#include "files/glib.h"
 
 #include <array>
 #include <cerrno>
@@ -14,88 +16,64 @@
 namespace brokersim {
 namespace {
 
-/// The arguments of execvpe(), built before the fork because that allocates.
-class ExecCall {
-public:
-    explicit ExecCall(Program program) : program_{std::move(program)} {
-        for (char** entry = environ; *entry != nullptr; ++entry) {
-            std::string const text = *entry;
-            if (!program_.environment.contains(text.substr(0, text.find('=')))) {
-                variables_.push_back(text);
-            }
-        }
-        for (const auto& [name, value] : program_.environment) {
-            variables_.push_back(name + "=" + value);
-        }
-        argv_ = pointers_to(program_.words);
-        envp_ = pointers_to(variables_);
-    }
-
-    /// Returns only if the program cannot be executed.
-    int execute() const {
-        if (program_.passed_descriptor >= 0) {
-            fcntl(program_.passed_descriptor, F_SETFD, 0);
-        }
-        execvpe(program_.path.c_str(), argv_.data(), envp_.data());
-        return ExitStatus::cannot_execute;
-    }
-
-private:
-    static std::vector<char*> pointers_to(std::vector<std::string>& texts) {
-        std::vector<char*> pointers;
-        for (std::string& text : texts) {
-            pointers.push_back(text.data());
-        }
-        pointers.push_back(nullptr);
-        return pointers;
-    }
-
-    Program program_;
-    std::vector<std::string> variables_;
-    std::vector<char*> argv_;
-    std::vector<char*> envp_;
-};
-
 void close_descriptor(int& descriptor) {
     if (descriptor >= 0) {
         close(std::exchange(descriptor, -1));
     }
 }
 
-/// input, output: the child's standard streams; -1: inherited. mask: the parent's signal mask.
-[[noreturn]] void run_child(const std::function<int()>& work, const SubprocessOptions& options,
-                            pid_t parent, int input, int output, sigset_t mask) noexcept {
-    if (options.parent_death_signal != 0) {
-        prctl(PR_SET_PDEATHSIG, options.parent_death_signal);
-        if (getppid() != parent) {  // the parent died before prctl() took effect
-            _exit(ExitStatus::cannot_execute);
+/// While it exists, signals stay pending, so that a child can first set up how it handles them.
+struct Birth {
+    explicit Birth(const SubprocessOptions& wanted) : options{wanted} {
+        sigset_t all;
+        sigfillset(&all);
+        pthread_sigmask(SIG_BLOCK, &all, &mask);
+    }
+    Birth(const Birth&) = delete;
+    Birth& operator=(const Birth&) = delete;
+    ~Birth() { pthread_sigmask(SIG_SETMASK, &mask, nullptr); }
+
+    /// Makes only async-signal-safe calls.
+    void set_up_child() {
+        if (options.parent_death_signal != 0) {
+            prctl(PR_SET_PDEATHSIG, options.parent_death_signal);
+            if (getppid() != parent) {  // the parent died before prctl() took effect
+                _exit(ExitStatus::cannot_execute);
+            }
         }
+        if (options.group == SubprocessOptions::Group::own_group) {
+            setpgid(0, 0);
+        } else if (options.group == SubprocessOptions::Group::own_session) {
+            setsid();
+        }
+        if (options.errors == SubprocessOptions::Errors::with_output) {
+            dup2(STDOUT_FILENO, STDERR_FILENO);
+        }
+        for (int const number : options.ignored_signals) {
+            std::signal(number, SIG_IGN);
+        }
+        for (int const number : {SIGINT, SIGTERM, SIGCHLD}) {
+            sigdelset(&mask, number);
+        }
+        for (int const number : options.blocked_signals) {
+            sigaddset(&mask, number);
+        }
+        pthread_sigmask(SIG_SETMASK, &mask, nullptr);
     }
-    if (options.group == SubprocessOptions::Group::own_group) {
-        setpgid(0, 0);
-    } else if (options.group == SubprocessOptions::Group::own_session) {
-        setsid();
+
+    const SubprocessOptions& options;
+    pid_t parent = getpid();
+    sigset_t mask{};
+};
+
+/// The path, and then the argv that exec takes.
+std::vector<char*> words_of(const Program& program) {
+    std::vector words{const_cast<char*>(program.path.c_str())};
+    for (const std::string& word : program.words) {
+        words.push_back(const_cast<char*>(word.c_str()));
     }
-    if (input >= 0) {
-        dup2(input, STDIN_FILENO);
-    }
-    if (output >= 0) {
-        dup2(output, STDOUT_FILENO);
-    }
-    if (options.errors == SubprocessOptions::Errors::with_output) {
-        dup2(STDOUT_FILENO, STDERR_FILENO);
-    }
-    for (int const number : options.ignored_signals) {
-        std::signal(number, SIG_IGN);
-    }
-    for (int const number : {SIGINT, SIGTERM, SIGCHLD}) {
-        sigdelset(&mask, number);
-    }
-    for (int const number : options.blocked_signals) {
-        sigaddset(&mask, number);
-    }
-    pthread_sigmask(SIG_SETMASK, &mask, nullptr);
-    _exit(work());
+    words.push_back(nullptr);
+    return words;
 }
 
 }  // namespace
@@ -107,57 +85,60 @@ int ExitStatus::shell_code() const {
                                      : cannot_execute;
 }
 
-Subprocess::Subprocess(const Program& program, const SubprocessOptions& options) {
-    ExecCall const call{program};
-    start([&call] { return call.execute(); }, options);
+Subprocess::Subprocess(const Program& program, const SubprocessOptions& options)
+    : has_own_session_{options.group == SubprocessOptions::Group::own_session} {
+    using Input = SubprocessOptions::Input;
+    g_auto(GStrv) variables = g_get_environ();
+    for (const auto& [name, value] : program.environment) {
+        variables = g_environ_setenv(variables, name.c_str(), value.c_str(), 1);
+    }
+    auto const flags = static_cast<GSpawnFlags>(
+        G_SPAWN_DO_NOT_REAP_CHILD | G_SPAWN_SEARCH_PATH | G_SPAWN_FILE_AND_ARGV_ZERO |
+        G_SPAWN_CLOEXEC_PIPES |
+        (options.input == Input::inherited ? G_SPAWN_CHILD_INHERITS_STDIN : 0));
+    const int* const passed = &program.passed_descriptor;
+    Birth birth{options};
+    g_autoptr(GError) error = nullptr;
+    if (g_spawn_async_with_pipes_and_fds(
+            nullptr, words_of(program).data(), variables, flags,
+            [](void* own) { static_cast<Birth*>(own)->set_up_child(); }, &birth, -1, options.file,
+            -1, passed, passed, *passed < 0 ? 0 : 1, &pid_,
+            options.input == Input::pipe ? &input_ : nullptr,
+            options.output == SubprocessOptions::Output::pipe ? &output_ : nullptr, nullptr,
+            &error) == 0) {
+        bool const is_refused = error->domain != G_SPAWN_ERROR || error->code == G_SPAWN_ERROR_FORK;
+        status_ = is_refused ? ExitStatus{ExitStatus::Kind::refused, EAGAIN}
+                             : ExitStatus{ExitStatus::Kind::exited, ExitStatus::cannot_execute};
+    }
+    fcntl(output_, F_SETFL, O_NONBLOCK);
 }
 
 Subprocess::Subprocess(const std::function<int()>& work, const SubprocessOptions& options) {
     // Flush before the fork, or both processes would write the buffered text.
     std::fflush(stdout);
-    start(work, options);
+    std::array out{-1, -1};  // the read end and the write end
+    Birth birth{options};
+    bool const is_piped = options.output == SubprocessOptions::Output::pipe;
+    pid_ = !is_piped || pipe2(out.data(), O_CLOEXEC) == 0 ? fork() : -1;
+    if (pid_ == 0) {
+        [&]() noexcept {
+            dup2(is_piped ? out[1] : STDOUT_FILENO, STDOUT_FILENO);
+            birth.set_up_child();
+            _exit(work());
+        }();
+    }
+    if (pid_ < 0) {
+        status_ = ExitStatus{ExitStatus::Kind::refused, errno};
+    }
+    close_descriptor(out[1]);
+    output_ = out[0];
+    fcntl(output_, F_SETFL, O_NONBLOCK);
 }
 
 Subprocess::~Subprocess() {
     kill();
     close_descriptor(input_);
     close_descriptor(output_);
-}
-
-void Subprocess::start(const std::function<int()>& work, const SubprocessOptions& options) {
-    using Input = SubprocessOptions::Input;
-    using Output = SubprocessOptions::Output;
-    has_own_session_ = options.group == SubprocessOptions::Group::own_session;
-    std::array in{-1, -1};  // the read end and the write end
-    std::array out{-1, -1};
-    bool const has_pipes =
-        (options.input == Input::inherited || pipe2(in.data(), O_CLOEXEC) == 0) &&
-        (options.output != Output::pipe || pipe2(out.data(), O_CLOEXEC) == 0);
-    if (options.input == Input::empty) {
-        close_descriptor(in[1]);
-    }
-    // Signals stay pending until the child has set up how it handles them.
-    sigset_t all;
-    sigset_t mask;
-    sigfillset(&all);
-    pthread_sigmask(SIG_BLOCK, &all, &mask);
-    pid_t const parent = getpid();
-    pid_ = has_pipes ? fork() : -1;
-    if (pid_ == 0) {
-        run_child(work, options, parent, in[0],
-                  options.output == Output::file ? options.file : out[1], mask);
-    }
-    if (pid_ < 0) {
-        status_ = ExitStatus{ExitStatus::Kind::refused, errno};
-    }
-    pthread_sigmask(SIG_SETMASK, &mask, nullptr);
-    close_descriptor(in[0]);
-    close_descriptor(out[1]);
-    input_ = in[1];
-    output_ = out[0];
-    if (output_ >= 0) {
-        fcntl(output_, F_SETFL, O_NONBLOCK);
-    }
 }
 
 bool Subprocess::write(const std::string& text) const {
@@ -238,7 +219,7 @@ ExitStatus Subprocess::kill() {
 }
 
 void replace_process(const Program& program) {
-    ExecCall{program}.execute();
+    execvp(program.path.c_str(), &words_of(program)[1]);
 }
 
 }  // namespace brokersim

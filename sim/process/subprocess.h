@@ -63,7 +63,7 @@ public:
     /// Starts a program. Safe in a process with threads. A failure to start shows in the status.
     Subprocess(const Program& program, const SubprocessOptions& options);
     /// Runs `work` in a copy of this process, which exits with its result. The child never returns
-    /// into the caller: an exception aborts it.
+    /// into the caller: an exception aborts it. It inherits its input and its process group.
     Subprocess(const std::function<int()>& work, const SubprocessOptions& options);
     Subprocess(const Subprocess&) = delete;
     Subprocess& operator=(const Subprocess&) = delete;
@@ -71,7 +71,9 @@ public:
     ~Subprocess();
 
     [[nodiscard]] int pid() const { return pid_; }
-    [[nodiscard]] bool was_started() const { return pid_ > 0; }
+    [[nodiscard]] bool was_started() const {
+        return !status_ || status_->kind != ExitStatus::Kind::refused;
+    }
 
     /// Writes to the input pipe; returns false if the child has closed it and SIGPIPE is ignored.
     bool write(const std::string& text) const;
@@ -93,7 +95,6 @@ public:
     ExitStatus kill();
 
 private:
-    void start(const std::function<int()>& work, const SubprocessOptions& options);
     void reap(int flags);
 
     int pid_ = -1;
@@ -103,7 +104,8 @@ private:
     std::optional<ExitStatus> status_;
 };
 
-/// Replaces this process by the program, so that a debugger follows. Returns if that fails.
+/// Replaces this process by the program, with the same environment, so that a debugger follows.
+/// Returns if that fails.
 void replace_process(const Program& program);
 
 }  // namespace brokersim

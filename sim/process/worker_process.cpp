@@ -105,15 +105,17 @@ std::vector<WorkerProcess::News> WorkerProcess::poll(const std::vector<WorkerPro
 }
 
 std::string source_of(const std::string& executable) {
-    WorkerProcess worker;
-    for (bool runs = worker.ask(executable, {.seed_timeout_ns = 2 * second_ns}, "source"); runs;) {
-        WorkerProcess::News const news = WorkerProcess::poll({&worker}).front();
-        if (!news.lines.empty()) {
-            return news.lines.front();
+    WatchedProcess child{Program{executable, {executable, "source"}},
+                         {.input = SubprocessOptions::Input::empty,
+                          .output = SubprocessOptions::Output::pipe,
+                          .errors = SubprocessOptions::Errors::with_output}};
+    child.set_timeout(2 * second_ns);
+    for (;;) {
+        auto const [lines, end] = WatchedProcess::poll({&child}).front();
+        if (!lines.empty() || end) {
+            return lines.empty() ? "" : lines.front();
         }
-        runs = !news.end;
     }
-    return "";
 }
 
 }  // namespace brokersim

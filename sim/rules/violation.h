@@ -113,4 +113,10 @@ private:
     broker::LogIndex index_;
 };
 
+/// Damage beyond the budget, which the scenario allowed.
+struct BudgetExcess {
+    broker::Time at;
+    std::string text;  // which damage, on which broker, and the rule that it exceeded
+};
+
 }  // namespace brokersim

@@ -2,8 +2,8 @@
 #include "sim/run/candidate.h"
 
 #include "broker_core/base/hash.h"
-#include "scenarios/src/format/writer.h"
-#include "scenarios/src/load/parser.h"
+#include "scenarios/parser.h"
+#include "scenarios/writer.h"
 #include "sim/engine/run_watch.h"
 #include "sim/run/diagnose.h"
 #include "sim/run/play.h"

@@ -2,7 +2,7 @@
 // signature.
 #pragma once
 
-#include "sim/run/run.h"
+#include "sim/run.h"
 #include "sim/run/shrink.h"
 
 #include <functional>

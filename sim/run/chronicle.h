@@ -2,7 +2,7 @@
 // its logs and messages. ClientStory and Story add what they read from frames and brokers.
 #pragma once
 
-#include "sim/engine/observer.h"
+#include "sim/observer.h"
 #include "sim/run/story_messages.h"
 #include "sim/run/story_record.h"
 

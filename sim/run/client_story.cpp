@@ -30,7 +30,7 @@ void ClientStory::on_request_sent(std::uint32_t connection, const Connection& to
     if (!request) {
         return;
     }
-    auto const produce = protocol::decode_produce_request(request->body, tag.version);
+    auto const produce = protocol::decode<protocol::ProduceRequest>(request->body, tag.version);
     Asked asked{tag, connection, to.broker + 1, {}};
     for_each_part(tag, [&](const RequestTag& of, std::size_t) {
         const protocol::ProducePartition* const part = part_about(produce, *topics_, of.partition);
@@ -82,7 +82,8 @@ void ClientStory::on_answer(const Asked& asked, ByteSpan payload, reports::Rung 
     if (!frame) {
         return;
     }
-    auto const response = protocol::decode_produce_response(frame->body, asked.tag.version);
+    auto const response =
+        protocol::decode<protocol::ProduceResponse>(frame->body, asked.tag.version);
     for_each_part(asked.tag, [&](const RequestTag& of, std::size_t place) {
         const protocol::ProducePartitionResponse* const part =
             part_about(response, *topics_, of.partition);

@@ -2,8 +2,8 @@
 #include "sim/run/determinism.h"
 
 #include "reports/diagnosis/diagnosis.h"
-#include "sim/engine/observer.h"
 #include "sim/engine/work_text.h"
+#include "sim/observer.h"
 #include "sim/run/play.h"
 
 #include <fmt/core.h>

@@ -1,7 +1,7 @@
 // Checks that a seed of a user's system gives the same run twice.
 #pragma once
 
-#include "sim/run/run.h"
+#include "sim/run.h"
 
 namespace brokersim {
 

@@ -2,8 +2,8 @@
 #include "sim/run/diagnose.h"
 
 #include "faults/mutant_table.h"
+#include "reports/check.h"
 #include "reports/diagnosis/explain.h"
-#include "reports/judge/check.h"
 #include "sim/run/linked_broker.h"
 #include "sim/run/needed_faults.h"
 #include "sim/run/play.h"

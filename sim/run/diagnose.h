@@ -1,8 +1,8 @@
 // Diagnosis of a failed run: which message it is about, and why it failed.
 #pragma once
 
+#include "sim/run.h"
 #include "sim/run/client_story.h"
-#include "sim/run/run.h"
 
 namespace brokersim {
 

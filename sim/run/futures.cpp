@@ -3,7 +3,7 @@
 #include "sim/run/futures.h"
 
 #include "broker_core/base/hash.h"
-#include "sim/engine/observer.h"
+#include "sim/observer.h"
 #include "sim/run/play.h"
 
 #include <algorithm>

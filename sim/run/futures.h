@@ -3,7 +3,7 @@
 #pragma once
 
 #include "reports/diagnosis/futures.h"
-#include "sim/run/run.h"
+#include "sim/run.h"
 
 #include <cstdint>
 #include <functional>

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "reports/diagnosis/timeline.h"
-#include "reports/history/history.h"
+#include "reports/history.h"
 
 #include <map>
 #include <vector>

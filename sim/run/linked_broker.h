@@ -2,8 +2,9 @@
 // needs nothing of the broker's Raft, log or node.
 #pragma once
 
+#include "scenarios/src/format/run_config.h"
+#include "sim/run.h"
 #include "sim/run/client_story.h"
-#include "sim/run/run.h"
 
 #include <memory>
 

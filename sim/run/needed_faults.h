@@ -5,7 +5,7 @@
 #pragma once
 
 #include "reports/diagnosis/diagnosis.h"
-#include "sim/run/run.h"
+#include "sim/run.h"
 
 #include <functional>
 #include <vector>

@@ -4,11 +4,11 @@
 #include "reports/history/history_json.h"
 #include "scenarios/src/format/systems.h"
 #include "sim/clients/kafka_system.h"
-#include "sim/engine/observer.h"
 #include "sim/kernel/simulation.h"
+#include "sim/observer.h"
 #include "sim/run/linked_broker.h"
+#include "sim/run/run.h"
 #include "sim/run/verdict.h"
-#include "sim/world/free_heap.h"
 
 #include <fmt/core.h>
 
@@ -18,9 +18,6 @@
 
 namespace brokersim {
 namespace {
-
-// Only longer runs release free heap before judging.
-constexpr std::size_t long_history_ops = 500'000;
 
 MakeSpillFile make_spill_file = nullptr;
 
@@ -107,9 +104,6 @@ RunResult result_of(const Scenario& scenario, const RunConfig& config, const Run
     RunOutcome& outcome = played.outcome;
     reports::History& history = played.history;
     complete_header(scenario, seed, config, history);
-    if (history.ops().size() >= long_history_ops) {
-        release_free_heap();
-    }
     bool const balanced = judge_history(history, options, result);
     if (!played.is_spilled) {
         result.judgement.unpack();

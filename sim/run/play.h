@@ -1,8 +1,9 @@
 // play: one run from its scenario and seed to its verdict.
 #pragma once
 
-#include "reports/history/history.h"
-#include "sim/run/run.h"
+#include "reports/history.h"
+#include "sim/run.h"
+#include "sim/world/outcome.h"
 
 #include <functional>
 

@@ -1,7 +1,7 @@
 // Runs a scenario, and diagnoses the run if it failed.
 #include "sim/run/run.h"
 
-#include "reports/judge/judge.h"
+#include "reports/judge.h"
 #include "scenarios/src/format/properties.h"
 #include "sim/run/determinism.h"
 #include "sim/run/diagnose.h"

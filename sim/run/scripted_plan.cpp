@@ -1,10 +1,10 @@
 // Rewrites drawn faults and drawn values as explicit parts of a scenario.
 #include "sim/run/scripted_plan.h"
 
+#include "scenarios/parser.h"
 #include "scenarios/src/format/keys.h"
 #include "scenarios/src/format/run_config.h"
-#include "scenarios/src/format/writer.h"
-#include "scenarios/src/load/parser.h"
+#include "scenarios/writer.h"
 
 #include <fmt/core.h>
 

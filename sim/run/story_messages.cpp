@@ -5,7 +5,6 @@
 #include "broker_core/partition/record_batch.h"
 #include "sim/clients/batch_compression.h"
 #include "sim/clients/payload.h"
-#include "sim/engine/content_hash.h"
 
 #include <fmt/core.h>
 
@@ -17,8 +16,8 @@ namespace {
 /// A hash that identifies a batch on every replica. It skips the header, which brokers change. The
 /// batch's own 32-bit checksum would collide in a long run.
 std::uint64_t key_of(ByteSpan batch, std::uint32_t partition) {
-    return broker::fold64(content_hash(batch.subspan(broker::partition::batch_header_size_bytes)),
-                          partition);
+    return broker::fold64(
+        broker::hash_bytes(batch.subspan(broker::partition::batch_header_size_bytes)), partition);
 }
 
 }  // namespace

@@ -2,8 +2,8 @@
 #pragma once
 
 #include "reports/diagnosis/timeline.h"
-#include "sim/engine/observer.h"
 #include "sim/engine/spilling_list.h"
+#include "sim/observer.h"
 
 #include <cstdint>
 #include <map>

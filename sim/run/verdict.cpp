@@ -1,7 +1,7 @@
 // Faults, probes and violations of a run, and the verdict that follows from them.
 #include "sim/run/verdict.h"
 
-#include "reports/judge/judge.h"
+#include "reports/judge.h"
 #include "sim/run/stages.h"
 
 #include <fmt/core.h>

@@ -3,9 +3,9 @@
 // Simulated and live runs fill a RunResult with these functions, in this order.
 #pragma once
 
-#include "reports/history/history.h"
+#include "reports/history.h"
 #include "sim/faults/fault_engine.h"
-#include "sim/run/run.h"
+#include "sim/run.h"
 #include "sim/world/outcome.h"
 
 #include <cstdint>

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "sim/coverage/coverage.h"
-#include "sim/engine/observer.h"
+#include "sim/observer.h"
 
 #include <array>
 #include <cstdint>

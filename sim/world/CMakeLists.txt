@@ -1,4 +1,4 @@
-brokersim_library(brokersim_world brokersim::world SIM_HEADERS
+brokersim_library(brokersim_world brokersim::world
     SOURCES accounting.cpp administrator.cpp announcements.cpp catch_up_rule.cpp check_place.cpp
             client_set.cpp group_progress.cpp cluster.cpp delivery.cpp disk_drain.cpp disks.cpp
             drills.cpp error_rules.cpp full_disk_rule.cpp healed_core.cpp host.cpp lost_majority.cpp
@@ -11,6 +11,6 @@ brokersim_library(brokersim_world brokersim::world SIM_HEADERS
     LINK brokersim::drills brokersim::broker_faults brokersim::outcome)
 
 # The result of any run has these parts, so programs without the broker link them too.
-brokersim_library(brokersim_outcome brokersim::outcome SIM_HEADERS
+brokersim_library(brokersim_outcome brokersim::outcome NOT_IN_RUNS
     SOURCES metrics.cpp outcome.cpp
     LINK broker::base)

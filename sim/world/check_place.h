@@ -11,8 +11,7 @@ namespace brokersim {
 /// The path of the failed CHECK's source file, starting at broker_core/.
 std::string_view file_of(const broker::CheckFailure& failure);
 
-/// Returns "file.function". Known findings and bundles store this text in their signatures, so a
-/// CHECK that has moved is still reported under its released name.
+/// Returns "file.function", for signatures.
 std::string place_of(const broker::CheckFailure& failure);
 
 }  // namespace brokersim

@@ -3,7 +3,6 @@
 
 #include "sim/engine/run_watch.h"
 #include "sim/engine/spill_file.h"
-#include "sim/kernel/seed_switches.h"
 #include "sim/world/power_cut.h"
 
 #include <cstddef>

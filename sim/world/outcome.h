@@ -1,13 +1,8 @@
 // The outcome of a run besides its history: plain records for verdicts and reports.
 #pragma once
 
-#include "broker_core/base/probes.h"
-#include "broker_core/wal/recovery.h"
-#include "reports/terms/exhibit.h"
 #include "sim/kernel/run_context.h"
-#include "sim/oracle/loss_ledger.h"
-#include "sim/world/metrics.h"
-#include "sim/world/power_cut.h"
+#include "sim/world.h"
 
 #include <cstdint>
 #include <optional>
@@ -18,32 +13,6 @@
 namespace brokersim {
 
 std::string_view name_of(Phase phase);
-
-/// The probes of one incarnation of one node.
-struct NodeLife {
-    std::uint32_t node = 1;
-    std::uint32_t incarnation = 1;
-    broker::Probes probes;
-};
-
-/// The result of recovering one partition's log at one start of a broker.
-struct Recovery {
-    std::uint32_t node = 1;
-    std::uint32_t incarnation = 1;
-    std::string partition;
-    broker::wal::RecoveryReport report;
-};
-std::string recovery_text(const Recovery& recovery);
-
-/// Why the cluster did not settle in time.
-struct Stuck {
-    std::string id;  // the id of the broken liveness rule, L1 to L4
-    std::string text;
-    std::uint64_t event = 0;  // the number of the event at which the settle phase gave up
-    Time at;
-    std::optional<broker::PartitionId> partition = {};  // if the failure concerns only one
-    reports::Exhibit exhibit = {};
-};
 
 struct RunOutcome {
     std::uint64_t events = 0;

@@ -3,9 +3,9 @@
 
 #include "broker_core/base/check.h"
 #include "sim/engine/check_tripped.h"
-#include "sim/engine/observer.h"
 #include "sim/faults/fault_engine.h"
 #include "sim/kernel/machines.h"
+#include "sim/observer.h"
 #include "sim/world/announcements.h"
 #include "sim/world/cluster.h"
 #include "sim/world/steps.h"

@@ -1,8 +1,6 @@
 // Spills at intervals of bytes written to the disks or read back, since memory grows with both.
 #include "sim/world/spiller.h"
 
-#include "sim/world/free_heap.h"
-
 #include <algorithm>
 
 namespace brokersim {
@@ -31,7 +29,6 @@ void Spiller::spill_if_due() {
         partition.spill(file);
     }
     checks_.publish(MemorySpilled{file});
-    release_free_heap();
 }
 
 }  // namespace brokersim

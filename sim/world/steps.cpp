@@ -2,11 +2,11 @@
 #include "sim/world/steps.h"
 
 #include "broker_core/base/check.h"
+#include "broker_core/base/hash.h"
 #include "sim/engine/check_tripped.h"
-#include "sim/engine/content_hash.h"
-#include "sim/engine/observer.h"
 #include "sim/faults/fault_engine.h"
 #include "sim/kernel/machines.h"
+#include "sim/observer.h"
 #include "sim/world/announcements.h"
 #include "sim/world/check_place.h"
 #include "sim/world/cluster.h"
@@ -324,8 +324,8 @@ void Steps::release_effects(Host& host) {
     if (checks_.enabled()) {
         checks_.stream().on_datagram(host.number, effect.bytes);
     }
-    setting_.trace.fold(
-        content_hash(ByteSpan{effect.bytes}.first(std::min(effect.bytes.size(), traced_bytes))));
+    setting_.trace.fold(broker::hash_bytes(
+        ByteSpan{effect.bytes}.first(std::min(effect.bytes.size(), traced_bytes))));
     if (setting_.trace.observer() != nullptr) {
         setting_.trace.observer()->on_datagram_sent(host.number, effect.to + 1, effect.bytes);
     }
@@ -363,7 +363,7 @@ inline void Steps::respond(Host& host, Effect& effect) {
 
 void Steps::send_response(Host& host, Effect& effect, const RequestTag& tag,
                           const RunChecks::Answer& answer) {
-    setting_.trace.fold(content_hash(effect.bytes));
+    setting_.trace.fold(broker::hash_bytes(effect.bytes));
     if (!setting_.network.connections().respond(effect.to, std::move(effect.bytes), answer.epoch,
                                                 tag, answer.stored)) {
         announcements_.tell("response_lost", host.index());

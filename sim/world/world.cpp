@@ -2,7 +2,7 @@
 #include "sim/world/world.h"
 
 #include "broker_core/base/hash.h"
-#include "sim/engine/observer.h"
+#include "sim/observer.h"
 #include "sim/world/accounting.h"
 #include "sim/world/disk_drain.h"
 #include "sim/world/memory_rule.h"

@@ -1,10 +1,10 @@
 add_executable(brokersim_bench bench_main.cpp)
-target_link_libraries(brokersim_bench PRIVATE brokersim::command)
+target_link_libraries(brokersim_bench PRIVATE tested_sim)
 add_executable(brokersim_bugs bugs_main.cpp)
-target_link_libraries(brokersim_bugs PRIVATE brokersim::reports)
+target_link_libraries(brokersim_bugs PRIVATE tested_reports)
 brokersim_compile_fast(brokersim_bugs)
 foreach(program brokersim_bench brokersim_bugs)
-    target_precompile_headers(${program} REUSE_FROM brokersim_rules)
+    target_precompile_headers(${program} REUSE_FROM broker_base)
 endforeach()
 
 if(BROKERSIM_PLANTS)

@@ -7,11 +7,11 @@
 // of two days.
 #include "broker_core/base/hash.h"
 #include "reports/history/history_json.h"
-#include "reports/judge/judge.h"
+#include "reports/judge.h"
+#include "scenarios/parser.h"
 #include "scenarios/src/format/library.h"
-#include "scenarios/src/load/parser.h"
 #include "sim/enumerate/enumeration.h"
-#include "sim/run/run.h"
+#include "sim/run.h"
 #include "tests/support/manual_disk.h"
 
 #include <fmt/core.h>

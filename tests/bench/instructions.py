@@ -6,10 +6,9 @@ Prints a JSON line each for the memory of a message, for `check` and for a stand
 one takes more than accepted, or if a heavy seed of a swarm or the findings of `check` take too much
 memory. --accept stores the figures. --growth also counts runs that are larger in one dimension, and
 fails if one of them grows faster than its limit, or if a long run takes too much memory for each
-message. It also divides the standard run into parts.
+message.
 """
 
-import collections
 import contextlib
 import json
 import os
@@ -63,68 +62,30 @@ WIDE_RUNS = {
         "faults": {"script": [{"id": "never", "at": "0s", "arm": {"on": "snapshot"}, "do": "pause",
                                "target": "one", "for": "1s", "may_miss": True}]}}}
 
-# The first that a function's source file contains. Code of the C++ library that was not inlined
-# belongs to no part.
-PARTS = (("broker_core/", "broker"), ("sim/devices/", "devices"), ("sim/engine/", "devices"),
-         ("sim/oracle/", "invariants"), ("sim/world/", "world"), ("sim/faults/", "world"),
-         ("sim/clients/", "clients"), ("reports/", "judge"), ("malloc", "allocation"),
-         ("command/allocation", "allocation"), ("slab_arena", "allocation"),
-         ("/c++/", "C++ library"), ("string/", "copying"))
 
-
-def part_of(path):
-    return next((part for word, part in PARTS if word in path), "other")
-
-
-def costs(profile):
-    """Instructions by part, of a file that valgrind wrote."""
-    names, sums = {}, collections.Counter()
-    part, called = "other", False
-    for line in profile.splitlines():
-        named = re.match(r"(c?f[ile]|cfi)=\((\d+)\)(?: (.*))?", line)
-        if named:
-            kind, number, name = named.groups()
-            if name:
-                names[number] = name
-            if kind == "fl":
-                part = part_of(names[number])
-        elif line.startswith("calls="):
-            called = True  # the next line has what the called function took
-        elif re.match(r"[-+*\d]", line):
-            if not called:
-                sums[part] += int(line.split()[1])
-            called = False
-    return sums
-
-
-def measure(brokersim, *arguments, text="", by_part=False):
-    """Instructions, and the JSON lines that the command printed. Only the sum has a meaning without
-    `by_part`: cachegrind is faster, but does not name the source file of a function."""
+def measure(brokersim, *arguments, text=""):
+    """Instructions, and the JSON lines that the command printed."""
     with tempfile.TemporaryDirectory() as folder:
         profile = pathlib.Path(folder, "profile")
-        tool = "callgrind" if by_part else "cachegrind"
         ended = subprocess.run(
-            ["valgrind", f"--tool={tool}", "--cache-sim=no", f"--{tool}-out-file={profile}",
+            ["valgrind", "--tool=cachegrind", "--cache-sim=no", f"--cachegrind-out-file={profile}",
              brokersim, *map(str, arguments), "--json"],
             cwd=TOP, input=text, capture_output=True, text=True, check=True)
-        return costs(profile.read_text()), [json.loads(line) for line in ended.stdout.splitlines()]
+        total = int(re.search(r"^summary: (\d+)", profile.read_text(), flags=re.M)[1])
+        return total, [json.loads(line) for line in ended.stdout.splitlines()]
 
 
 def events_of(lines):
     return sum(line["events"] for line in lines if line["type"] == "seed")
 
 
-def standard_run(brokersim, by_part):
+def standard_run(brokersim):
     (few, first), (many, lines) = (
-        measure(brokersim, "run", "standard", "--seed", 7, "--seeds", seeds, by_part=by_part)
+        measure(brokersim, "run", "standard", "--seed", 7, "--seeds", seeds)
         for seeds in (FEW, MANY))
-    runs, total = MANY - FEW, many.total() - few.total()
-    figures = {"name": "standard run", "million_instructions": round(total / runs / 1e6, 1),
-               "per_event": round(total / (events_of(lines) - events_of(first)))}
-    if by_part:
-        figures["parts"] = {part: round((many[part] - few[part]) / runs / 1e6, 1)
-                            for part in sorted(many)}
-    return figures
+    return {"name": "standard run",
+            "million_instructions": round((many - few) / (MANY - FEW) / 1e6, 1),
+            "per_event": round((many - few) / (events_of(lines) - events_of(first)))}
 
 
 def history(messages, drained):
@@ -147,7 +108,7 @@ def history(messages, drained):
 
 def checked_history(brokersim):
     messages = 20_000
-    few, many = (measure(brokersim, "check", "-", text="".join(history(count, count)))[0].total()
+    few, many = (measure(brokersim, "check", "-", text="".join(history(count, count)))[0]
                  for count in (1, 1 + messages))
     return {"name": "check", "instructions_per_message": round((many - few) / messages)}
 
@@ -174,8 +135,8 @@ def sized_scenario(seconds=5, messages=500, topics=1, partitions=16, brokers=3, 
 def sized_run(brokersim, **size):
     """Instructions of a run, less the start of the program."""
     with sized_scenario(**size) as path:
-        return (measure(brokersim, "run", path, "--seed", 7)[0].total()
-                - measure(brokersim, "scenario", "check", path)[0].total())
+        return (measure(brokersim, "run", path, "--seed", 7)[0]
+                - measure(brokersim, "scenario", "check", path)[0])
 
 
 def resident(brokersim, scenario, seed, *options):
@@ -276,8 +237,7 @@ def main():
         passed = False
     for key, limit, figures in (("bytes_per_message", MEMORY_LIMIT, memory(brokersim)),
                                 ("instructions_per_message", LIMIT, checked_history(brokersim)),
-                                ("million_instructions", LIMIT,
-                                 standard_run(brokersim, by_part="--growth" in flags))):
+                                ("million_instructions", LIMIT, standard_run(brokersim))):
         print(json.dumps(figures))
         if "--accept" in flags:
             accepted[key] = figures[key]

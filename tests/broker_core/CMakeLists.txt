@@ -71,6 +71,6 @@ if(RDKAFKA_INCLUDE_DIR AND RDKAFKA_LIBRARY)
     # Real processes with a real client; the judge checks them like a simulated run.
     brokersim_test(test_brokerd SECOND_TIER
         SOURCES posix/brokerd_test.cpp
-        LINK broker::daemon brokersim::reports ${RDKAFKA_LIBRARY})
+        LINK broker::daemon tested_reports ${RDKAFKA_LIBRARY})
     add_dependencies(test_brokerd brokerd)
 endif()

@@ -105,5 +105,5 @@ add_library(defects OBJECT defects.cpp)
 set_target_properties(defects PROPERTIES UNITY_BUILD OFF)
 brokersim_compile_fast(defects)
 target_compile_options(defects PRIVATE -w)  # removed code often leaves something unused
-target_precompile_headers(defects REUSE_FROM brokersim_rules)
+target_precompile_headers(defects REUSE_FROM test_headers)
 target_link_libraries(defects PRIVATE brokersim::sim)

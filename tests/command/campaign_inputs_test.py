@@ -180,14 +180,14 @@ def machine_with(tmp_path, name, bugs):
     folder = tmp_path / name
     (folder / "mutants").mkdir(parents=True)
     shutil.copy(BROKERSIM, folder / "brokersim")
-    source = run("worker", input="source\n").stdout.strip()
+    source = run("source").stdout.strip()
     for bug in bugs:
         worker = folder / f"mutants/brokersim-{bug}"
         worker.write_text(f"""#!{sys.executable}
 import json, sys
+if sys.argv[1] == "source":
+    print("{source}")
 for line in sys.stdin if sys.argv[1] == "worker" else []:
-    if line == "source\\n":
-        print("{source}", flush=True)
     if line.startswith("run "):
         print(json.dumps(dict(
             v=1, type="seed", scenario="{bug}", scenario_hash="h", mutant="{bug}", seed="0x1",

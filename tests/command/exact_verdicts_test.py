@@ -379,8 +379,8 @@ def test_lists_of_real_clients(tmp_path):
 
 def test_out_of_memory():
     header = {"format": "brokersim-history/1", "config": {"acks": "all", "idempotent": False}}
-    done = run("check", "-", input=json.dumps(header) + '\n{"x":"' + "x" * 2**26,
-               preexec_fn=lambda: resource.setrlimit(resource.RLIMIT_DATA, (2**25, 2**25)))
+    done = run("check", "-", input=json.dumps(header) + '\n{"x":"' + "x" * 2**27,
+               preexec_fn=lambda: resource.setrlimit(resource.RLIMIT_DATA, (2**27, 2**27)))
     assert done.returncode == 75, "the machine is to blame, not the file"
 
 

@@ -88,7 +88,7 @@ def test_nesting(tmp_path):
     # A library copies the earlier members when an object grows, by recursion.
     nested = f'{{"a":{deep},"b":1,"c":2}}'
     wide = json.dumps({f"k{i}": 0 for i in range(20_001)})
-    for text, words in ((nested, "nested deeper than 2000 levels"), (wide, "20000 members")):
+    for text, words in ((nested, "nested deeper than 1000"), (wide, "20000 members")):
         history = gzip.compress(f"{json.dumps(HEADER)}\n{text}\n".encode())
         refuses("a history", 125, words, "check", written(tmp_path, "deep.jsonl.gz", history))
         refuses("its header", 125, words, "check", written(tmp_path, "deep.jsonl", text))

@@ -18,8 +18,8 @@ def test_known_findings(tmp_path):
     right = "L1/stuck.sent/crash.power"
     for wrong, meant in ((right + " ", right), (right.upper(), right),
                          ("l1/stuck.sent/none", "L1/stuck.sent/none"),
-                         (right.replace("/c", "/\u00a0c"), right), (f"`{right}`", right),
-                         (f"\u201c{right}\u201d", right), (f"signature {right}  (new)", right),
+                         (right.replace("/c", "/\u00a0c"), right),
+                         (f"signature {right}  (new)", "copy it"),
                          ("L99/stuck.sent/none", "L9/stuck.sent/none"),
                          ("LOST_ACK/lost_on_disk/wipe", "LOST_ACKED/lost_on_disk/wipe"),
                          ("L1/stuck.sent/crash.powr", right), ("L1/stuck.snt/crash.power", right),

@@ -188,7 +188,7 @@ class TestHistories:
                            ("M\u00fcller", "Mu\u0308ller"), ("\uac00", "\u1100\u1161"),
                            ("1234567890123456789", 1234567890123456800), ("100000", "1e5"),
                            ("+7", 7), ('{"id":1,"b":2}', '{"b": 2, "id": 1}'),
-                           ("x & y", "x%20&amp; y"),
+                           ("x & y", "x%20&%20y"), ("x & y", "x &amp; y"),
                            ("M\u00fcller", "M\\u00fcller"), ("M\u00fcller", "M\u00c3\u00bcller"),
                            ("M\u00fcller", "b'M\\xc3\\xbcller'"), ("M\u00fcller", "M\ufffdller"),
                            ("M\u00fcller", "M?ller"), ("message-1", "bWVzc2FnZS0x"),

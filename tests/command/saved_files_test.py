@@ -2,6 +2,7 @@
 other.
 """
 
+import bz2
 import gzip
 import json
 import re
@@ -33,7 +34,6 @@ def forms(text):
     """The same text in every form that must be read alike."""
     return {"utf-8": text.encode(), "marked": text.encode("utf-8-sig"),
             "utf-16 of PowerShell": text.replace("\n", "\r\n").encode("utf-16"),
-            "utf-16 without mark": text.encode("utf-16-le"),
             "big-endian utf-16": b"\xfe\xff" + text.encode("utf-16-be"),
             "crlf": text.replace("\n", "\r\n").encode(), "cr": text.replace("\n", "\r").encode(),
             "without last line end": text.rstrip().encode(), "gzip": gzip.compress(text.encode())}
@@ -66,15 +66,11 @@ def test_all_forms_of_a_scenario(tmp_path):
     printed = printed.replace("1e-05", "0.00001000000000000001")
     shown = run("scenario", "show", written(tmp_path, "forms/plain.json", printed), "--resolved")
     assert shown.stdout == reference, "numbers as programs print them"
-    other = written(tmp_path, "forms/plain.json", TEXT.encode("cp1252"))
-    done = run("scenario", "check", other)
-    assert done.returncode == 3 and "not UTF-8" in done.stderr and "iconv" in done.stderr, \
-        "a code page is named"
+    for other in (TEXT.encode("cp1252"), TEXT.encode("utf-16-le"), bz2.compress(TEXT.encode())):
+        done = run("scenario", "check", written(tmp_path, "forms/plain.json", other))
+        assert done.returncode == 3 and "not UTF-8" in done.stderr and "iconv" in done.stderr
     quotes = written(tmp_path, "forms/plain.json", TEXT.replace('"1s"', "“1s”"))
-    done = run("scenario", "check", quotes)
-    assert done.stderr.count("quotation mark") == 2, "typographic quotes are named"
-    done = run("scenario", "check", "--fix", quotes)
-    assert done.returncode == 0 and quotes.read_text() == TEXT, "and replaced"
+    assert "not JSON at `“1s”" in run("scenario", "check", quotes).stderr
 
 
 def test_fix_keeps_the_form(tmp_path):
@@ -137,8 +133,8 @@ def test_known_findings_are_read_first(tmp_path):
     for words in ((), ("--dry-run",)):
         out = tmp_path / "never"
         done = campaign(out, "--seeds", 64, "--known", wrong, *words)
-        assert done.returncode == 2 and f"{wrong}:1:" in done.stderr and \
-            "comma" in done.stderr and not out.exists(), \
+        assert done.returncode == 2 and f"{wrong}:2:1: not JSON" in done.stderr and \
+            not out.exists(), \
             f"a mistake in --known ends a campaign before it begins {words}"
     for name, content in forms(KNOWN).items():
         done = campaign(tmp_path / name, "--seeds", 64, "--known",
@@ -266,7 +262,7 @@ def test_damaged_bundles(tmp_path):
             ("with NUL bytes", text[:half] + "\0" * 99 + text[half:], place + ".*NUL"),
             ("of a code page", text.replace('"summary": "', '"summary": "\u00fc').encode("cp1252"),
              place + ".*not UTF-8.*iconv"),
-            ("with typographic quotes", text.replace('"', "\u201c"), place + ".*quotation mark"),
+            ("with typographic quotes", text.replace('"', "\u201c"), place + ".*not JSON at `“"),
             ("that is a list", "[]", place + ".*object")):
         for path in ("bundles/d/repro.json", "bundles/d/the-repro.json"):
             file = written(tmp_path, path, content)
@@ -278,7 +274,7 @@ def test_damaged_bundles(tmp_path):
     with zipfile.ZipFile(packed, "w") as archive:
         archive.writestr("b/repro.json", text)
     done = run("replay", packed)
-    assert done.returncode == 125 and "unzip" in done.stderr, "a zip archive"
+    assert done.returncode == 3 and "unpack it" in done.stderr, "a zip archive"
     written(tmp_path, "outer/inner/repro.json", text)
     written(tmp_path, "renamed/bug.json", compact)
     done = run("replay", tmp_path / "renamed")
@@ -290,10 +286,10 @@ def test_damaged_bundles(tmp_path):
 def test_damaged_scenarios(tmp_path):
     for name, content, says in (
             ("zeros in front", TEXT.replace('"messages": 50', '"messages": 050'),
-             r"050 is no number[^$]*: 50"),
-            ("NUL bytes", b"\0" * 4000, "only NUL bytes"),
+             "15:17.*unexpected number"),
+            ("NUL bytes", b"\0" * 4000, "NUL bytes"),
             ("a pointer", "version https://git-lfs.github.com/spec/v1\noid sha256:0\nsize 9\n",
-             "git lfs pull")):
+             "not JSON at `version https://git-lfs")):
         done = run("scenario", "check", written(tmp_path, "damaged/plain.json", content))
         assert done.returncode == 3 and re.search(says, done.stderr), f"a scenario with {name}"
 

@@ -3,6 +3,7 @@ refused with its cause.
 """
 
 import json
+import lzma
 import subprocess
 
 import pytest
@@ -178,6 +179,13 @@ class TestSavedLists:
         done = self.check(sent, sent[:-6], ("--json", "--complete"))
         found = json.loads(done.stdout.decode())  # fails if it is not UTF-8
         assert [one["value"] for one in found["anomalies"]] == ["m59\ufffd\ufffd"]
+
+    def test_other_compressions_and_unmarked_utf_16(self):
+        text = "".join(f"m{i}\n" for i in range(60))
+        for saved in (lzma.compress(text.encode()), text.encode("utf-16-le")):
+            self.expect_refused(saved[:4], ["NUL bytes", "unpack it"], saved, saved)
+        named = ("--sent-format", "lines", "--received-format", "lines", "--complete")
+        assert self.check(b"\0a\n\0b\n", b"\0a\n\0b\n", named).returncode == 0
 
     def answered(self, heading, good, bad, flags=("--complete",)):
         """The lists with other words for "ok" and "timeout", and without offsets."""

@@ -98,7 +98,7 @@ def test_check_outputs(tmp_path):
                      '"messages": 3, "message": 5', '"messages": {"choice": [1 500]}'):
         code, text, err = after_fix(folder, start + doubtful + "}}")
         assert code == 3 and doubtful in text, f"check --fix: leaves {doubtful}: {text + err}"
-    _, text, err = after_fix(folder, start + '"payload": "1kB" // "a" note\n"messages": 3}}')
+    _, text, err = after_fix(folder, start + '"payload": "1kB", // "a" note\n"messages": 3}}')
     assert '"1KiB", // "a" note\n' in text, f"check --fix: keeps a comment: {text + err}"
     code, out, err = scenario("check", "scenarios/library", "scenarios/regressions")
     assert code == 0 and "checked" in err and out == "", f"check: the library is clean: {err}"

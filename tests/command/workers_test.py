@@ -93,16 +93,16 @@ def test_two_processes_disagree(tmp_path):
     (folder / "mutants").mkdir(parents=True)
     shutil.copy(BROKERSIM, folder / "brokersim")
     worker = folder / "mutants/brokersim-ack-on-write"
-    source = run("worker", input="source\n").stdout.strip()
+    source = run("source").stdout.strip()
     for other, code in (("same", 0), ("hash", 4), ("death", 4), ("late", 1)):
         worker.write_text(f"""#!{sys.executable}
 import json, os, signal, sys
+if sys.argv[1] == "source":
+    sys.exit(print("{source}"))
 if sys.argv[1] != "worker":
     sys.exit(42)
 other = "{other}" if os.environ.get("TZ") == "Pacific/Chatham" else "same"
 for line in sys.stdin:
-    if line == "source\\n":
-        print("{source}", flush=True)
     if not line.startswith("run "):
         continue
     k = int(line.split()[2])

@@ -1,4 +1,4 @@
-// Checks every sentence of contract/disk.h on the simulated disk and on real files.
+// Checks every sentence of env/disk.h on the simulated disk and on real files.
 #include "sim/engine/check_tripped.h"
 #include "tests/contract/bench.h"
 

@@ -2,7 +2,7 @@
 # Builds without tests have this target, too.
 add_executable(trace_hashes EXCLUDE_FROM_ALL trace_hashes.cpp)
 target_link_libraries(trace_hashes PRIVATE brokersim::enumerate brokersim::plain_broker)
-target_precompile_headers(trace_hashes REUSE_FROM brokersim_rules)
+target_precompile_headers(trace_hashes REUSE_FROM broker_base)
 if(NOT BROKERSIM_TESTS)
     return()
 endif()

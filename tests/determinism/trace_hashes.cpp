@@ -3,11 +3,11 @@
 //
 // usage: trace_hashes run SCENARIO SEED SEEDS
 //        trace_hashes enumerate SCENARIO SEED none|shaped
+#include "scenarios/parser.h"
 #include "scenarios/src/format/systems.h"
-#include "scenarios/src/load/parser.h"
 #include "sim/enumerate/enumeration.h"
 #include "sim/harness/seed_plan.h"
-#include "sim/run/run.h"
+#include "sim/run.h"
 #include "sim/systems/broker/plain_broker.h"
 
 #include <fmt/core.h>

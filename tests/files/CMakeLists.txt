@@ -1,4 +1,4 @@
 brokersim_test(test_files
     SOURCES alike_test.cpp console_test.cpp installation_test.cpp json_text_test.cpp
-            text_input_test.cpp text_lines_test.cpp write_file_test.cpp
-    LINK brokersim::gzip ZLIB::ZLIB)
+            text_input_test.cpp write_file_test.cpp
+    LINK brokersim::files ZLIB::ZLIB)

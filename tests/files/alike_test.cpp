@@ -1,12 +1,9 @@
 // Texts that people take for one are folded to one, and others are not.
 #include "files/alike.h"
 
-#include "files/reserved_space.h"
+#include "files/escape.h"
 
 #include <catch2/catch.hpp>
-
-#include <filesystem>
-#include <fstream>
 
 using namespace brokersim;
 
@@ -29,26 +26,4 @@ TEST_CASE("spellings of one text are alike") {
 TEST_CASE("hidden characters are named") {
     CHECK(visible("a\u00a0b\tc d\xff") == "a<U+00A0>b<U+0009>c d<FF>");
     CHECK(visible("Müller") == "Müller");
-    CHECK(is_utf8("Müller"));
-    CHECK_FALSE(is_utf8("M\xfcller"));
-}
-
-TEST_CASE("reserved space is given back, and leaves no file") {
-    namespace fs = std::filesystem;
-    fs::path const folder = fs::temp_directory_path() / "brokersim-reserved-space";
-    fs::create_directories(folder);
-    {
-        auto space = ReservedSpace::take(folder.string(), {1, 100'000});
-        REQUIRE(space);
-        auto const size = [&] { return fs::file_size(fs::directory_iterator{folder}->path()); };
-        CHECK(size() >= 100'001);
-        space->give_back(100'000);
-        CHECK(size() < 10'000);
-        CHECK(size() >= 1);
-    }
-    CHECK(fs::is_empty(folder));
-    fs::remove_all(folder);
-    auto const none = ReservedSpace::take(folder.string(), {1});
-    REQUIRE_FALSE(none);
-    CHECK(none.error() == "No such file or directory");
 }

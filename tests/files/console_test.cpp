@@ -1,6 +1,5 @@
 // Foreign text cannot control a terminal, or give a command to a CI runner.
-#include "files/console.h"
-
+#include "files/escape.h"
 #include "files/json_text.h"
 
 #include <catch2/catch.hpp>
@@ -30,7 +29,7 @@ TEST_CASE("console: JSON keeps its values", "[files]") {
     std::string const safe = console_safe(json, Notation::json);
 
     CHECK(safe == R"("a\u009b\u007f \u0023#[b]")");
-    CHECK(parse_json_scalar(safe) == parse_json_scalar(json));
+    CHECK(compact_json(safe).value() == compact_json(json).value());
 }
 
 }  // namespace brokersim

@@ -2,9 +2,9 @@
 //
 // Built only with -DBROKERSIM_FUZZ=ON and clang. The corpus beside this file is replayed by
 // tests/scenarios in every build.
+#include "scenarios/parser.h"
 #include "scenarios/src/format/layout.h"
-#include "scenarios/src/format/writer.h"
-#include "scenarios/src/load/parser.h"
+#include "scenarios/writer.h"
 
 #include <algorithm>
 #include <cstddef>

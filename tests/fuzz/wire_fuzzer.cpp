@@ -38,16 +38,16 @@ void decode_one(const RequestFrame& frame) {
     std::int16_t const version = frame.header.api_version;
     switch (static_cast<ApiKey>(frame.header.api_key)) {
         case ApiKey::api_versions:
-            round_trip(frame, decode_api_versions_request(frame.body, version),
-                       decode_api_versions_request);
+            round_trip(frame, decode<ApiVersionsRequest>(frame.body, version),
+                       decode<ApiVersionsRequest>);
             break;
         case ApiKey::metadata:
-            round_trip(frame, decode_metadata_request(frame.body, version),
-                       decode_metadata_request);
+            round_trip(frame, decode<MetadataRequest>(frame.body, version),
+                       decode<MetadataRequest>);
             break;
         case ApiKey::produce: {
-            auto const request = decode_produce_request(frame.body, version);
-            round_trip(frame, request, decode_produce_request);
+            auto const request = decode<ProduceRequest>(frame.body, version);
+            round_trip(frame, request, decode<ProduceRequest>);
             for (std::size_t t = 0; request && t < request->topics.size(); ++t) {
                 const ProduceTopic& topic = request->topics[t];
                 for (std::size_t p = 0; p < topic.partitions.size(); ++p) {
@@ -57,79 +57,79 @@ void decode_one(const RequestFrame& frame) {
             break;
         }
         case ApiKey::fetch:
-            round_trip(frame, decode_fetch_request(frame.body, version), decode_fetch_request);
+            round_trip(frame, decode<FetchRequest>(frame.body, version), decode<FetchRequest>);
             break;
         case ApiKey::list_offsets:
-            round_trip(frame, decode_list_offsets_request(frame.body, version),
-                       decode_list_offsets_request);
+            round_trip(frame, decode<ListOffsetsRequest>(frame.body, version),
+                       decode<ListOffsetsRequest>);
             break;
         case ApiKey::init_producer_id:
-            round_trip(frame, decode_init_producer_id_request(frame.body, version),
-                       decode_init_producer_id_request);
+            round_trip(frame, decode<InitProducerIdRequest>(frame.body, version),
+                       decode<InitProducerIdRequest>);
             break;
         case ApiKey::create_topics:
-            round_trip(frame, decode_create_topics_request(frame.body, version),
-                       decode_create_topics_request);
+            round_trip(frame, decode<CreateTopicsRequest>(frame.body, version),
+                       decode<CreateTopicsRequest>);
             break;
         case ApiKey::delete_topics:
-            round_trip(frame, decode_delete_topics_request(frame.body, version),
-                       decode_delete_topics_request);
+            round_trip(frame, decode<DeleteTopicsRequest>(frame.body, version),
+                       decode<DeleteTopicsRequest>);
             break;
         case ApiKey::create_partitions:
-            round_trip(frame, decode_create_partitions_request(frame.body, version),
-                       decode_create_partitions_request);
+            round_trip(frame, decode<CreatePartitionsRequest>(frame.body, version),
+                       decode<CreatePartitionsRequest>);
             break;
         case ApiKey::describe_configs:
-            round_trip(frame, decode_describe_configs_request(frame.body, version),
-                       decode_describe_configs_request);
+            round_trip(frame, decode<DescribeConfigsRequest>(frame.body, version),
+                       decode<DescribeConfigsRequest>);
             break;
         case ApiKey::alter_partition_reassignments:
-            round_trip(frame, decode_alter_reassignments_request(frame.body, version),
-                       decode_alter_reassignments_request);
+            round_trip(frame, decode<AlterReassignmentsRequest>(frame.body, version),
+                       decode<AlterReassignmentsRequest>);
             break;
         case ApiKey::list_partition_reassignments:
-            round_trip(frame, decode_list_reassignments_request(frame.body, version),
-                       decode_list_reassignments_request);
+            round_trip(frame, decode<ListReassignmentsRequest>(frame.body, version),
+                       decode<ListReassignmentsRequest>);
             break;
         case ApiKey::find_coordinator:
-            round_trip(frame, decode_find_coordinator_request(frame.body, version),
-                       decode_find_coordinator_request);
+            round_trip(frame, decode<FindCoordinatorRequest>(frame.body, version),
+                       decode<FindCoordinatorRequest>);
             break;
         case ApiKey::join_group:
-            round_trip(frame, decode_join_group_request(frame.body, version),
-                       decode_join_group_request);
+            round_trip(frame, decode<JoinGroupRequest>(frame.body, version),
+                       decode<JoinGroupRequest>);
             break;
         case ApiKey::sync_group:
-            round_trip(frame, decode_sync_group_request(frame.body, version),
-                       decode_sync_group_request);
+            round_trip(frame, decode<SyncGroupRequest>(frame.body, version),
+                       decode<SyncGroupRequest>);
             break;
         case ApiKey::heartbeat:
-            round_trip(frame, decode_heartbeat_request(frame.body, version),
-                       decode_heartbeat_request);
+            round_trip(frame, decode<HeartbeatRequest>(frame.body, version),
+                       decode<HeartbeatRequest>);
             break;
         case ApiKey::leave_group:
-            round_trip(frame, decode_leave_group_request(frame.body, version),
-                       decode_leave_group_request);
+            round_trip(frame, decode<LeaveGroupRequest>(frame.body, version),
+                       decode<LeaveGroupRequest>);
             break;
         case ApiKey::offset_commit:
-            round_trip(frame, decode_offset_commit_request(frame.body, version),
-                       decode_offset_commit_request);
+            round_trip(frame, decode<OffsetCommitRequest>(frame.body, version),
+                       decode<OffsetCommitRequest>);
             break;
         case ApiKey::offset_fetch:
-            round_trip(frame, decode_offset_fetch_request(frame.body, version),
-                       decode_offset_fetch_request);
+            round_trip(frame, decode<OffsetFetchRequest>(frame.body, version),
+                       decode<OffsetFetchRequest>);
             break;
         case ApiKey::describe_groups:
-            round_trip(frame, decode_describe_groups_request(frame.body, version),
-                       decode_describe_groups_request);
+            round_trip(frame, decode<DescribeGroupsRequest>(frame.body, version),
+                       decode<DescribeGroupsRequest>);
             break;
         case ApiKey::list_groups:
-            round_trip(frame, decode_list_groups_request(frame.body, version),
-                       decode_list_groups_request);
+            round_trip(frame, decode<ListGroupsRequest>(frame.body, version),
+                       decode<ListGroupsRequest>);
             break;
         case ApiKey::delete_groups:
-            round_trip(frame, decode_delete_groups_request(frame.body, version),
-                       decode_delete_groups_request);
+            round_trip(frame, decode<DeleteGroupsRequest>(frame.body, version),
+                       decode<DeleteGroupsRequest>);
             break;
     }
 }

@@ -60,7 +60,6 @@ def main():
             sources.check_threads(path, text, report)
             sources.check_processes(path, text, report)
     sources.check_probes(report)
-    sources.check_places(sources.released_places(), report)
     check_includes(report)
     check_mutants(report)
     check_reasons(report)

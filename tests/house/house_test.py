@@ -40,10 +40,6 @@ class TestTextRules:
             assert len(breaches(sources.check_text, "sim/a.cpp", line + "\n")) == 1, line
         assert breaches(sources.check_text, "sim/a.cpp", "int sound;\n") == []
 
-    def test_a_check_that_moves_needs_a_row(self):
-        assert breaches(sources.check_places, ["replica.answer_committed"])
-        assert not breaches(sources.check_places, ["waiters.answer_committed"])
-
     def test_a_file_says_what_it_is(self):
         assert breaches(sources.check_first_line, "sim/a.cpp", "#pragma once\n")
         assert not breaches(sources.check_first_line, "sim/a.cpp", "// Sound files.\n")
@@ -85,22 +81,22 @@ class TestIncludeRules:
                              ("sim/campaign/a.h", "sim/command/run_command.h"),
                              ("sim/campaign/a.h", "sim/mutants/score.h"),
                              ("sim/attic/a.h", "sim/engine/scheduler.h"),
-                             ("broker_core/wal/a.h", "sim/engine/trace.h"),
+                             ("broker_core/wal/a.h", "sim/trace.h"),
                              ("reports/judge/a.h", "reports/pages/page.h"),
                              ("reports/a.cpp", "files/output.h"),
                              ("scenarios/src/syntax/a.h", "scenarios/src/format/keys.h"),
                              ("scenarios/a.cpp", "files/output.h"),
-                             ("sim/command/a.cpp", "sim/run.h")):
+                             ("sim/kernel/a.cpp", "sim/run.h")):
             assert includes.breach_of(path, target) is not None, f"{path} {target}"
-        for path, target in (("sim/world/a.cpp", "sim/engine/trace.h"),
-                             ("sim/engine/a.cpp", "sim/engine/trace.h"),
-                             ("sim/run.h", "sim/run/run.h"),
+        for path, target in (("sim/world/a.cpp", "sim/trace.h"),
+                             ("sim/engine/a.cpp", "sim/trace.h"),
+                             ("sim/run.h", "sim/run.h"),
                              ("tests/sim/engine/a_test.cpp", "sim/world/world.h")):
             assert includes.breach_of(path, target) is None, f"{path} {target}"
 
     def test_every_room_of_the_simulator_stands_in_the_table(self):
         rooms = {path.name for path in (sources.ROOT / "sim").iterdir() if path.is_dir()}
-        assert rooms == set(includes.ROOMS) | {"contract", "systems"}
+        assert rooms == set(includes.ROOMS) | {"systems"}
 
 
 class TestLibraryRules:
@@ -175,7 +171,7 @@ class TestMutantRules:
         for path in ("sim/world/world.cpp", "reports/judge/judge.cpp",
                      "broker_core/base/check.h"):
             assert mutants.is_checker_source(path), path
-        for path in ("reports/judge/judge.h", "broker_core/wal/wal.cpp",
+        for path in ("reports/judge.h", "broker_core/wal/wal.cpp",
                      "tests/sim/run/run_test.cpp"):
             assert not mutants.is_checker_source(path), path
 

@@ -5,22 +5,21 @@ import re
 from sources import ROOT, files
 
 CORE = "broker_core/"
-CONTRACT = "sim/contract"
+CONTRACT = "broker_core/env"
 LOGIC = {"base", "env", "wal", "raft", "partition", "protocol", "groups", "broker", "server"}
 # Folder of the including file -> folders it may include from, itself aside.
 ALLOWED = {
     "broker_core/base": set(),
     CONTRACT: {"broker_core/base"},
-    "broker_core/env": {"broker_core/base", CONTRACT},
     "broker_core/wal": {"broker_core/base", CONTRACT},
     "broker_core/raft": {"broker_core/base"},
     "broker_core/partition": {"broker_core/base"},
     "broker_core/protocol": {"broker_core/base"},
     "broker_core/groups": {"broker_core/base", "broker_core/partition", "broker_core/protocol"},
-    "broker_core/broker": {CORE + name for name in LOGIC - {"broker", "server"}} | {CONTRACT},
-    "broker_core/server": {CORE + name for name in LOGIC - {"server"}} | {CONTRACT},
+    "broker_core/broker": {CORE + name for name in LOGIC - {"broker", "server"}},
+    "broker_core/server": {CORE + name for name in LOGIC - {"server"}},
     # No seed runs this folder, so it must not touch logs or votes.
-    "broker_core/posix": {CORE + name for name in LOGIC - {"wal", "raft"}} | {CONTRACT},
+    "broker_core/posix": {CORE + name for name in LOGIC - {"wal", "raft"}},
     "faults": {"broker_core/base"},
     "files": set(),
     }
@@ -80,7 +79,7 @@ def allow(parent, table, outside):
 
 
 ALLOWED["sim/systems"] = set()  # adapters use only the public interface
-ALLOWED["sim/systems/broker"] = {"sim/systems", CONTRACT} | {CORE + name for name in LOGIC}
+ALLOWED["sim/systems/broker"] = {"sim/systems"} | {CORE + name for name in LOGIC}
 allow("reports/", REPORTS, {"files", "broker_core/base"})
 allow("scenarios/src/", SCENARIOS, {"faults", "files", "sim/systems", "broker_core/base"})
 ALLOWED["scenarios/src/doc"].add("reports/terms")
@@ -100,14 +99,13 @@ ALLOWED["docs"] = {"faults", "scenarios/src/syntax", "scenarios/src/format", "sc
 # CMake takes all sources of these folders.
 GLOBBED = ("tests/sim/oracle/",)
 
-# Headers that programs outside include by these names. They forward to where the code is now, and
-# nothing in the project but the test of them uses them.
-FORWARDING = {
-    "broker_core/env/disk.h", "broker_core/env/instant.h", "broker_core/env/network.h",
-    "reports/check.h", "reports/finding.h", "reports/history.h", "reports/judge.h",
-    "scenarios/parser.h", "scenarios/writer.h", "sim/harness/temporary_file.h",
-    "sim/observer.h", "sim/run.h", "sim/trace.h", "sim/world.h"}
-FORWARDING_TEST = "tests/sim/run/released_headers_test.cpp"
+# Programs outside include these headers by short names. Each belongs to a folder.
+PUBLIC = {
+    "reports/check.h": "reports/judge", "reports/finding.h": "reports/judge",
+    "reports/history.h": "reports/history", "reports/judge.h": "reports/judge",
+    "scenarios/parser.h": "scenarios/src/load", "scenarios/writer.h": "scenarios/src/format",
+    "sim/observer.h": "sim/engine", "sim/run.h": "sim/run", "sim/trace.h": "sim/engine",
+    "sim/world.h": "sim/world"}
 
 # A scenario describes its topics with the type that the broker takes: plain data over base/ids.h.
 # The simulated disk shares its reserve of space with the real one, which needs only the contract.
@@ -116,6 +114,8 @@ ALLOWED_FILES = {("scenarios/src/format", "broker_core/broker/topics.h"),
 
 
 def folder_of(path):
+    if path in PUBLIC:
+        return PUBLIC[path]
     parts = path.split("/")
     depth = {"broker_core": 2, "reports": 2, "scenarios": 3, "sim": 2}.get(parts[0], 1)
     depth = 3 if path.startswith("sim/systems/broker/") else depth
@@ -125,9 +125,7 @@ def folder_of(path):
 def breach_of(path, target):
     """What is wrong with an #include of `target` in the file `path`; None: nothing."""
     folder = folder_of(path)
-    if target in FORWARDING and path != FORWARDING_TEST:
-        return f'"{target}" only forwards, for programs outside'
-    if folder == "tests" or path in FORWARDING:
+    if folder == "tests":
         return None
     if folder not in ALLOWED:
         return f"{folder} is not in the dependency table"

@@ -142,10 +142,10 @@ def check_determinism(path, text, report):
 
 
 def check_threads(path, text, report):
-    """The allocator of the brokersim program takes no lock."""
+    """Workers and the watchdog fork without exec, which is only safe with one thread."""
     if not path.startswith(("broker_core/posix/", "sim/live/", "tests/")):
         for number in lines_with(NEW_THREAD, without_comments(text)):
-            report(f"{path}:{number}", "brokersim has one thread: see sim/command/allocation.cpp")
+            report(f"{path}:{number}", "brokersim forks, so it must have one thread")
 
 
 def check_processes(path, text, report):
@@ -169,24 +169,3 @@ def check_probes(report):
     for name in names:
         if name not in reached and name not in retired:
             report("broker_core/base/probes.h", f"nothing reaches probe {name}")
-
-
-def released_places():
-    """Where the released CHECKs are today: "file.function"."""
-    table = (ROOT / "sim/world/check_place.cpp").read_text()
-    moved = {released: now for now, released in re.findall(r'{"(\S+)", "(\S+)"}', table)}
-    listed = (ROOT / "tests/house/check_places.txt").read_text().split("\n", 1)[1]
-    return [moved.get(place, place) for place in listed.split()]
-
-
-def check_places(places, report):
-    """Signatures name the file and the function of a CHECK, so these must still exist."""
-    code = {}
-    for path in files(".h", ".cpp"):
-        if path.startswith("broker_core/"):
-            stem = (ROOT / path).stem
-            code[stem] = code.get(stem, "") + (ROOT / path).read_text()
-    for place in places:
-        stem, function = place.split(".")
-        if not re.search(rf"[:\w&*>] ?\b{function}\([^;{{]*{{", code.get(stem, "")):
-            report("sim/world/check_place.cpp", f"add a row for the CHECKs that were in {place}")

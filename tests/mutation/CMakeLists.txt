@@ -38,8 +38,9 @@ endforeach()
 brokersim_with_switches(mutated_broker ${paths})
 
 add_executable(mutation_search EXCLUDE_FROM_ALL search.cpp)
-target_link_libraries(mutation_search PRIVATE mutated_broker brokersim::run)
-target_precompile_headers(mutation_search REUSE_FROM brokersim_rules)
+target_link_libraries(mutation_search
+    PRIVATE mutated_broker brokersim::run brokersim::scenario_tools)
+target_precompile_headers(mutation_search REUSE_FROM broker_base)
 
 add_executable(mutated-brokersim EXCLUDE_FROM_ALL
     selected.cpp ${PROJECT_SOURCE_DIR}/sim/command/planted.cpp)

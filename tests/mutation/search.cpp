@@ -8,9 +8,9 @@
 // CPU_NS is that of the run in its list (sim/search/run_list.h), else 0.
 #include "broker_core/base/hash.h"
 #include "files/varied_path.h"
-#include "scenarios/src/load/parser.h"
+#include "scenarios/parser.h"
 #include "scenarios/src/load/scenario_cache.h"
-#include "sim/run/run.h"
+#include "sim/run.h"
 #include "sim/search/run_list.h"
 #include "tests/mutation/mutations.h"
 

@@ -24,8 +24,8 @@ target_link_libraries(finding PRIVATE brokersim::sim)
 target_compile_definitions(finding PRIVATE SHARED="${brokersim_SHARED_FILES}")
 """
 PLAYING = r"""#include "files/installation.h"
-#include "scenarios/src/load/parser.h"
-#include "sim/process/temporary_file.h"
+#include "scenarios/parser.h"
+#include "sim/harness/temporary_file.h"
 #include "sim/run.h"
 
 #include <cstdio>
@@ -71,7 +71,7 @@ def test_fetched_by_a_project(tmp_path):
     needs = must("ninja", "-C", "build", "-t", "query", "fetching", cwd=tmp_path).stdout
     assert "libbrokersim_run.a" in needs
     needs = must("ninja", "-C", "build", "-t", "query", "own", cwd=tmp_path).stdout
-    assert "libbrokersim_own_main.a" in needs
+    assert "libbrokersim_commands.a" in needs
 
     # Without the program that plays the broker, nothing compiles its logic or its oracle.
     (tmp_path / "CMakeLists.txt").write_text("".join(

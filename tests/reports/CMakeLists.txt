@@ -1,7 +1,7 @@
 # A unit of its own: its Json is another type than that of the tests.
 add_library(reference_judge STATIC
     reference_judge.cpp reference_node_rules.cpp reference_rules.cpp reference_unknown.cpp)
-target_link_libraries(reference_judge PUBLIC brokersim::reports)
+target_link_libraries(reference_judge PUBLIC tested_reports)
 target_precompile_headers(reference_judge REUSE_FROM broker_base)
 brokersim_compile_fast(reference_judge)
 
@@ -14,14 +14,14 @@ brokersim_test(test_reports
             ack_gap_test.cpp
             lists_test.cpp lists_property_test.cpp
             check_test.cpp campaign_results_test.cpp jepsen_test.cpp ladder_test.cpp page_test.cpp
-            flat_json_test.cpp history_test.cpp names_test.cpp pairing_test.cpp plain_op_test.cpp
+            history_test.cpp names_test.cpp pairing_test.cpp upgrade_test.cpp
     LINK reference_judge brokersim::import)
 target_compile_definitions(test_reports PRIVATE
     BROKERSIM_JUDGE_CASES="tests/datadriven/judge")
 
 # Not a test: prints the speed of the judge.
 add_executable(judge_bench EXCLUDE_FROM_ALL judge_bench.cpp)
-target_link_libraries(judge_bench PRIVATE brokersim::reports)
+target_link_libraries(judge_bench PRIVATE tested_reports)
 
 # The picture of a run in a browser.
 brokersim_pytest(SECOND_TIER TARGETS brokersim mutants PACKAGES chromium-headless-shell)

@@ -1,8 +1,8 @@
 // `check`: exit codes, malformed lines with their positions, and the foreign log of the incident.
-#include "reports/judge/check.h"
+#include "reports/check.h"
 
 #include "reports/history/history_json.h"
-#include "reports/judge/judge.h"
+#include "reports/judge.h"
 
 #include <catch2/catch.hpp>
 
@@ -181,7 +181,7 @@ TEST_CASE("check: malformed lines are rejected with their position", "[check][hi
         {R"({"format":"brokersim-history/1","config":{"acks":"2","idempotent":true}})",
          "stdin:1: 'acks' must be"},
         {head + "\n\n{]", "stdin:4: not JSON"},
-        {"{", "stdin:1: not JSON: the text ends too early"},
+        {"{", "stdin:1: the text ends too early"},
         {R"({"format": 1, "name": "x"})", "stdin:1: the first line must have the format"},
         {head + R"({"type":"ok","f":"send"})", "stdin:2: 'process' is missing"},
         {head + R"({"process":1,"type":"done","f":"send"})", "stdin:2: 'type' must be"},

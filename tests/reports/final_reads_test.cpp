@@ -1,6 +1,6 @@
 // A final read that failed, or was never tried, in the verdict and the headline of `check`.
+#include "reports/check.h"
 #include "reports/history/history_json.h"
-#include "reports/judge/check.h"
 
 #include <catch2/catch.hpp>
 #include <fmt/core.h>

@@ -1,8 +1,8 @@
 // A model of a coordinator, its members and an administrator, which writes histories of a group.
 #pragma once
 
-#include "reports/history/history.h"
-#include "reports/judge/finding.h"
+#include "reports/finding.h"
+#include "reports/history.h"
 
 #include <cstdint>
 #include <optional>

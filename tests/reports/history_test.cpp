@@ -1,5 +1,5 @@
 // A history returns what was recorded, although it stores fields once for many sends.
-#include "reports/history/history.h"
+#include "reports/history.h"
 
 #include "broker_core/base/random.h"
 #include "reports/history/history_json.h"

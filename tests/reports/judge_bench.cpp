@@ -1,5 +1,5 @@
 // Measures the judge on a clean history with dense ids: `judge_bench [SENDS]`, one line of figures.
-#include "reports/judge/judge.h"
+#include "reports/judge.h"
 
 #include <fmt/format.h>
 

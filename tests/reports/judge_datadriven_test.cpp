@@ -6,8 +6,8 @@
 // With REWRITE=1 in the environment the expected parts are written anew (sums are kept as asked).
 #include "reference_judge.h"
 #include "reports/history/history_json.h"
+#include "reports/judge.h"
 #include "reports/judge/group_report.h"
-#include "reports/judge/judge.h"
 
 #include <catch2/catch.hpp>
 

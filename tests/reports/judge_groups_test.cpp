@@ -2,9 +2,9 @@
 // right code for each mistake. HISTORIES=N in the environment asks for more runs.
 #include "group_model.h"
 #include "history_dice.h"
+#include "reports/check.h"
 #include "reports/history/history_json.h"
-#include "reports/judge/check.h"
-#include "reports/judge/judge.h"
+#include "reports/judge.h"
 
 #include <catch2/catch.hpp>
 

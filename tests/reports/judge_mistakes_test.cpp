@@ -1,6 +1,6 @@
 // The mistakes Y1 to Y12 that a judge can make; each test turns red if ours makes it.
 #include "reports/history/history_json.h"
-#include "reports/judge/judge.h"
+#include "reports/judge.h"
 
 #include <catch2/catch.hpp>
 

@@ -2,9 +2,9 @@
 // asks for more of them than the suite has time for.
 #include "history_generator.h"
 #include "reference_judge.h"
+#include "reports/check.h"
 #include "reports/history/history_json.h"
-#include "reports/judge/check.h"
-#include "reports/judge/judge.h"
+#include "reports/judge.h"
 
 #include <catch2/catch.hpp>
 #include <rapidcheck.h>

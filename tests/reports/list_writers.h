@@ -1,7 +1,7 @@
 // Writes the messages of a run as lists, in each format that `check --csv` names.
 #pragma once
 
-#include "reports/judge/finding.h"
+#include "reports/finding.h"
 
 #include <fmt/format.h>
 

@@ -1,6 +1,6 @@
 // The rules count ordinary messages without visiting them, and must count as if they had.
 #include "reports/history/history_json.h"
-#include "reports/judge/judge.h"
+#include "reports/judge.h"
 #include "tests/reports/history_generator.h"
 
 #include <catch2/catch.hpp>

@@ -5,10 +5,10 @@
 #include "scenarios/src/format/knobs.h"
 #include "scenarios/src/format/layout.h"
 #include "scenarios/src/format/properties.h"
-#include "scenarios/src/format/writer.h"
 #include "scenarios/src/load/origin.h"
 #include "scenarios/src/load/template.h"
 #include "scenarios/src/syntax/codes.h"
+#include "scenarios/writer.h"
 #include "tests/scenarios/document.h"
 
 #include <catch2/catch.hpp>

@@ -1,7 +1,7 @@
 // Documents for tests: a few keys wrapped into a file that is otherwise right.
 #pragma once
 
-#include "scenarios/src/load/parser.h"
+#include "scenarios/parser.h"
 
 #include <fmt/format.h>
 

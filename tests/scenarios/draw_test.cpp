@@ -2,7 +2,7 @@
 #include "broker_core/base/hash.h"
 #include "scenarios/src/format/knobs.h"
 #include "scenarios/src/format/run_config.h"
-#include "scenarios/src/format/writer.h"
+#include "scenarios/writer.h"
 #include "tests/scenarios/document.h"
 
 #include <catch2/catch.hpp>
@@ -82,7 +82,7 @@ TEST_CASE("draw: a fixed set of seeds gives a fixed hash, for every compiler", "
         hash = broker::fold64(hash, broker::hash_text(print(draw_run(swarm, seed))));
     }
 
-    CHECK(fmt::format("{:016x}", hash) == "15373c0ec7672655");
+    CHECK(fmt::format("{:016x}", hash) == "f6063afed5abea30");
 }
 
 TEST_CASE("draw: a comment or an unrelated key changes no other draw", "[scenarios]") {

@@ -56,7 +56,7 @@ std::string right_scalar(const KeyRow& row) {
             return pick({"true", "false"});
         case ValueType::word: {
             std::vector<std::string_view> const words = words_of(row);
-            return quote_json(
+            return json_quoted(
                 words[static_cast<std::size_t>(below(static_cast<int>(words.size())))]);
         }
         case ValueType::integer:
@@ -101,7 +101,7 @@ std::string object_of(const std::string& place, bool wild) {
         if (nested || row->key == "comment" || below(4) != 0) {
             continue;
         }
-        text += fmt::format("{}{}: {}", text.empty() ? "" : ", ", quote_json(row->key),
+        text += fmt::format("{}{}: {}", text.empty() ? "" : ", ", json_quoted(row->key),
                             value_of(*row, wild));
     }
     if (wild && below(25) == 0) {
@@ -137,7 +137,7 @@ rc::Gen<std::string> document_text() {
         bool const wild = below(2) == 0;
         std::string text = R"({"format": 1, "name": "case", "why": "By chance.")";
         auto const section = [&text](std::string_view key, const std::string& json) {
-            text += fmt::format(", {}: {}", quote_json(key), json);
+            text += fmt::format(", {}: {}", json_quoted(key), json);
         };
         for (const std::string key : {"cluster", "workload", "tuning", "run"}) {
             if (below(3) == 0) {

@@ -1,7 +1,7 @@
 // Consumer groups: how members are drawn, and which faults a swarm draws for them.
 #include "faults/kinds.h"
 #include "scenarios/src/format/run_config.h"
-#include "scenarios/src/format/writer.h"
+#include "scenarios/writer.h"
 #include "tests/scenarios/document.h"
 
 #include <catch2/catch.hpp>

@@ -4,7 +4,7 @@
 #include "faults/kinds.h"
 #include "scenarios/src/format/run_config.h"
 #include "scenarios/src/format/scalar.h"
-#include "scenarios/src/format/writer.h"
+#include "scenarios/writer.h"
 #include "tests/scenarios/document.h"
 
 #include <catch2/catch.hpp>
@@ -25,7 +25,7 @@ constexpr std::string_view single_places =
 std::string default_json(const KeyRow& row) {
     bool const bare = row.fallback.starts_with('{') || row.type == ValueType::boolean ||
                       row.type == ValueType::integer || row.type == ValueType::probability;
-    return bare ? std::string{row.fallback} : quote_json(row.fallback);
+    return bare ? std::string{row.fallback} : json_quoted(row.fallback);
 }
 
 /// A file with a key of the workload also names a group, which the keys of members need.
@@ -101,9 +101,4 @@ TEST_CASE("keys: a run draws every key that allows a distribution", "[scenarios]
         INFO(pointer);
         CHECK(std::ranges::count(draw_run(scenario, 1).drawn_values, pointer + " = " + value) == 1);
     }
-}
-
-TEST_CASE("keys: the hash of a file without optional keys stays as released", "[scenarios]") {
-    // A new key with a default needs Omit::default_from_hash in its row.
-    CHECK(good("").hash == 0x6e704ff3955dbe8eU);
 }

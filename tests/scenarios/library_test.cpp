@@ -3,7 +3,7 @@
 
 #include "scenarios/src/format/catalogue.h"
 #include "scenarios/src/format/run_config.h"
-#include "scenarios/src/format/writer.h"
+#include "scenarios/writer.h"
 #include "tests/scenarios/document.h"
 
 #include <catch2/catch.hpp>

@@ -1,5 +1,5 @@
 // Did-you-mean: distances, ties, and the share of one-edit typos that are understood.
-#include "scenarios/src/syntax/suggest.h"
+#include "files/suggest.h"
 
 #include "scenarios/src/format/keys.h"
 #include "tests/scenarios/document.h"

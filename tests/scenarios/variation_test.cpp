@@ -1,9 +1,9 @@
 // Variations: their text, and that each step changes a run without leaving its scenario.
 #include "files/varied_path.h"
+#include "scenarios/parser.h"
 #include "scenarios/src/format/run_config.h"
-#include "scenarios/src/format/writer.h"
-#include "scenarios/src/load/parser.h"
 #include "scenarios/src/load/scenario_cache.h"
+#include "scenarios/writer.h"
 
 #include <catch2/catch.hpp>
 

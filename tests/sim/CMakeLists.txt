@@ -8,7 +8,7 @@ brokersim_test(test_sim SIM_HEADERS
             devices/open_files_test.cpp devices/owed_errors_test.cpp engine/spillable_test.cpp
             devices/power_loss_test.cpp devices/shared_bytes_test.cpp devices/virtual_disk_test.cpp
             devices/virtual_network_test.cpp engine/holds_test.cpp engine/host_clock_test.cpp
-            engine/content_hash_test.cpp engine/index_set_test.cpp engine/process_timers_test.cpp
+            engine/index_set_test.cpp engine/process_timers_test.cpp
             engine/spilling_list_test.cpp engine/check_tripped_test.cpp
             world/metrics_test.cpp engine/scheduler_test.cpp engine/strengths_test.cpp
             enumerate/crash_images_test.cpp enumerate/enumeration_test.cpp harness/bundle_test.cpp
@@ -20,10 +20,9 @@ brokersim_test(test_sim SIM_HEADERS
             world/accounting_test.cpp world/check_place_test.cpp world/core_heal_test.cpp
             clients/batch_compression_test.cpp clients/send_history_test.cpp
             clients/retry_queue_test.cpp
-            command/slab_arena_test.cpp
             clients/assignors_test.cpp clients/kafka_system_test.cpp
             ${PROJECT_SOURCE_DIR}/sim/command/planted.cpp
-    LINK brokersim::command broker::compression)
+    LINK tested_sim broker::compression)
 target_compile_definitions(test_sim PRIVATE
     BROKERSIM_LIBRARY_DIR="scenarios/library")
 
@@ -40,7 +39,7 @@ brokersim_test(test_workers SIM_HEADERS
             campaign/search_results_test.cpp coverage/changed_lines_test.cpp
             search/searcher_test.cpp
             ${PROJECT_SOURCE_DIR}/sim/command/planted.cpp
-    LINK brokersim::command)
+    LINK tested_sim)
 
 # The calls that the compiler adds for coverage, in a program of its own.
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
@@ -57,7 +56,7 @@ brokersim_test(test_words SIM_HEADERS
             faults/admin_requests_test.cpp faults/words_take_effect_test.cpp
             faults/interplay_test.cpp world/workload_verdict_test.cpp
             ${PROJECT_SOURCE_DIR}/sim/command/planted.cpp
-    LINK brokersim::command)
+    LINK tested_sim)
 target_compile_definitions(test_words PRIVATE
     BROKERSIM_LIBRARY_DIR="scenarios/library")
 
@@ -67,7 +66,7 @@ brokersim_test(test_controls SIM_HEADERS
     SOURCES controls/effect_controls_test.cpp controls/idle_injector.cpp
             controls/injector_controls_test.cpp
             ${PROJECT_SOURCE_DIR}/sim/command/planted.cpp
-    LINK brokersim::command)
+    LINK tested_sim)
 target_include_directories(test_controls PRIVATE controls)
 target_link_options(test_controls PRIVATE
     -Wl,--wrap=_ZN9brokersim10make_faultENS_9FaultKindE)
@@ -81,7 +80,7 @@ if(BROKERSIM_PLANTS)
     brokersim_test(test_excerpt SIM_HEADERS
         SOURCES run/excerpt_test.cpp $<TARGET_OBJECTS:${unit}>
                 ${PROJECT_SOURCE_DIR}/sim/command/planted.cpp
-        LINK brokersim::command)
+        LINK tested_sim)
     target_compile_definitions(test_excerpt PRIVATE
         BROKERSIM_LIBRARY_DIR="scenarios/library" BROKERSIM_MUTANT="${bug_name}")
 endif()

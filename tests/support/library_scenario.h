@@ -1,7 +1,7 @@
 // Scenarios of the library, for tests that play them.
 #pragma once
 
-#include "scenarios/src/load/parser.h"
+#include "scenarios/parser.h"
 
 #include <catch2/catch.hpp>
 

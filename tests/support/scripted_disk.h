@@ -1,7 +1,7 @@
 // ScriptedDisk: a disk in memory whose operations complete when, and as, the test says.
 #pragma once
 
-#include "sim/contract/disk.h"
+#include "broker_core/env/disk.h"
 
 #include <algorithm>
 #include <deque>

@@ -1,7 +1,7 @@
 // Scenarios that a test writes itself, as a file beside the library's bases would read.
 #pragma once
 
-#include "scenarios/src/load/parser.h"
+#include "scenarios/parser.h"
 
 #include <catch2/catch.hpp>
 

@@ -1,9 +1,9 @@
 // Checks expectations: properties and probes must exist and match the planted bug and the workload.
 #include "broker_core/base/probes.h"
+#include "files/suggest.h"
 #include "scenarios/src/check/meaning.h"
 #include "scenarios/src/format/properties.h"
 #include "scenarios/src/format/systems.h"
-#include "scenarios/src/syntax/suggest.h"
 
 #include <fmt/format.h>
 
@@ -76,8 +76,8 @@ void check_property(Meaning& m, const std::string& name, const std::string& at, 
     std::optional<std::string> const near = common ? common : nearest(name, candidates);
     m.findings.add(
         m.span(at), at,
-        {"SCN011", fmt::format("unknown property {}", quote_json(name)),
-         near ? fmt::format("did you mean \"{}\"?", *near) : "", near ? quote_json(*near) : ""});
+        {"SCN011", fmt::format("unknown property {}", json_quoted(name)),
+         near ? fmt::format("did you mean \"{}\"?", *near) : "", near ? json_quoted(*near) : ""});
 }
 
 /// Maps a rule id to the property that needs the same kind of workload, and returns other names
@@ -150,9 +150,9 @@ void check_probes(Meaning& m, const std::vector<std::string>& names, const std::
         std::optional<std::string> const near = nearest(names[i], candidates);
         std::string const pointer = pointer_to(at, i);
         m.findings.add(m.span(pointer), pointer,
-                       {"SCN229", fmt::format("unknown probe {}", quote_json(names[i])),
+                       {"SCN229", fmt::format("unknown probe {}", json_quoted(names[i])),
                         near ? fmt::format("did you mean \"{}\"?", *near) : "",
-                        near ? quote_json(*near) : ""});
+                        near ? json_quoted(*near) : ""});
     }
 }
 

@@ -1,10 +1,10 @@
 // Checks scripts, random faults and limits: unknown ids, missing brokers, faults that come too late
 // or wait for each other.
 #include "faults/kinds.h"
+#include "files/suggest.h"
 #include "scenarios/src/check/meaning.h"
 #include "scenarios/src/format/scalar.h"
 #include "scenarios/src/format/targets.h"
-#include "scenarios/src/syntax/suggest.h"
 
 #include <fmt/format.h>
 
@@ -43,7 +43,7 @@ void check_fault_id(Meaning& m, const std::string& id, const std::string& at) {
         candidates.push_back({element.id});
     }
     std::optional<std::string> const near = nearest(id, candidates);
-    m.error(at, "SCN223", fmt::format("no fault has the id {}", quote_json(id)),
+    m.error(at, "SCN223", fmt::format("no fault has the id {}", json_quoted(id)),
             near ? fmt::format("did you mean \"{}\"?", *near) : "");
 }
 
@@ -82,7 +82,7 @@ void check_waits(Meaning& m, const Element& first, const std::string& at) {
             return;
         }
         if (next == &first) {
-            m.error(at, "SCN223", fmt::format("fault {} waits for itself", quote_json(first.id)));
+            m.error(at, "SCN223", fmt::format("fault {} waits for itself", json_quoted(first.id)));
             return;
         }
     }
@@ -202,7 +202,7 @@ void check_trigger(Meaning& m, const Trigger& trigger, const std::vector<DrawnFi
             });
             if (!known) {
                 m.error(at + "/when/id", "SCN223",
-                        fmt::format("no step has the id {}", quote_json(trigger.of)));
+                        fmt::format("no step has the id {}", json_quoted(trigger.of)));
             }
         } else if (trigger.event != "fault_started" && trigger.event != "fault_ended") {
             m.error(at + "/when/id", "SCN224",
@@ -218,7 +218,7 @@ void check_ids(Meaning& m) {
     std::set<std::string> ids;
     auto const take = [&](const std::string& id, const std::string& at) {
         if (!id.empty() && !ids.insert(id).second) {
-            m.error(at, "SCN223", fmt::format("id {} is used twice", quote_json(id)));
+            m.error(at, "SCN223", fmt::format("id {} is used twice", json_quoted(id)));
         }
     };
     for (std::size_t i = 0; i < m.scenario.workload.steps.size(); ++i) {

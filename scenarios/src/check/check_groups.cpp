@@ -40,17 +40,17 @@ void check_group(Meaning& m, const std::string& name, std::int64_t number, const
     std::int64_t const index = std::ranges::find(names, name) - names.begin();
     std::int64_t const members = workload.member_count().smallest();
     if (index == std::ssize(names)) {
-        m.error(at, "SCN234", fmt::format("unknown group {}", quote_json(name)),
+        m.error(at, "SCN234", fmt::format("unknown group {}", json_quoted(name)),
                 fmt::format("the workload has: {}", fmt::join(names, " ")));
     } else if (index >= std::min(workload.groups.smallest(), members)) {
         m.error(at, "SCN234",
                 fmt::format("group {} does not exist in every run: this scenario may have only {}",
-                            quote_json(name), std::min(workload.groups.smallest(), members)));
+                            json_quoted(name), std::min(workload.groups.smallest(), members)));
     } else if (std::int64_t const fewest = (members - index - 1) / workload.groups.largest() + 1;
                number > fewest) {
         m.error(at, "SCN204",
                 fmt::format("member {} of {} does not exist: the group may have only {}", number,
-                            quote_json(name), fewest));
+                            json_quoted(name), fewest));
     }
 }
 

@@ -4,7 +4,7 @@
 #include "scenarios/src/format/key_tables.h"
 #include "scenarios/src/format/knobs.h"
 #include "scenarios/src/format/systems.h"
-#include "scenarios/src/format/writer.h"
+#include "scenarios/writer.h"
 
 #include <fmt/format.h>
 
@@ -38,7 +38,7 @@ void allow_keys(Meaning& m, const std::string& at, const key_tables::Table<Spec>
         if (row.write != nullptr && !is_among(allowed) &&
             !(m.scenario.system->speaks_kafka && is_among(of_kafka)) &&
             row.write(out, spec) != row.write(out, usual)) {
-            refuse(m, pointer_to(at, row.key), "the key " + quote_json(row.key),
+            refuse(m, pointer_to(at, row.key), "the key " + json_quoted(row.key),
                    is_among(of_kafka) ? "its description does not set speaks_kafka"
                                       : "only the broker and its oracle support it");
         }
@@ -48,17 +48,17 @@ void allow_keys(Meaning& m, const std::string& at, const key_tables::Table<Spec>
 void check_own_event(Meaning& m, std::string_view event, const std::string& at) {
     bool const is_own = event.starts_with(fmt::format("{}.", system_of(m)));
     if (std::ranges::contains(system_probes(), event) && !is_own) {
-        refuse(m, at, "the probe " + quote_json(event), "another system has it");
+        refuse(m, at, "the probe " + json_quoted(event), "another system has it");
     } else if (m.scenario.system != nullptr && !is_own && !event.starts_with("judge.") &&
                !std::ranges::contains(events_of_systems(), event)) {
-        refuse(m, at, "the event " + quote_json(event),
+        refuse(m, at, "the event " + json_quoted(event),
                fmt::format("it has its own probes, and {}", fmt::join(events_of_systems(), ", ")));
     }
 }
 
 void check_own_target(Meaning& m, const Target& target, const std::string& at) {
     if (m.scenario.system != nullptr && !fits_systems(target.kind)) {
-        refuse(m, at, "the target " + quote_json(target.text), "no fact names that role");
+        refuse(m, at, "the target " + json_quoted(target.text), "no fact names that role");
     }
 }
 
@@ -68,7 +68,7 @@ void check_own_trigger(Meaning& m, const Trigger& trigger, const std::string& at
         check_own_target(m, trigger.target.value_or(Target{}), at + "/when/target");
     } else if (m.scenario.system != nullptr && trigger.kind == Trigger::Kind::arm &&
                !fits_systems(trigger.on)) {
-        refuse(m, at + "/arm/on", quote_json(name_of(trigger.on)), "no fact shows that work");
+        refuse(m, at + "/arm/on", json_quoted(name_of(trigger.on)), "no fact shows that work");
     }
 }
 
@@ -169,7 +169,7 @@ void check_system(Meaning& m) {
     for (const TuningSpec::Knob& knob : scenario.tuning.knobs) {
         if (scenario.system == nullptr ? find_knob(knob.name) == nullptr
                                        : !knob.name.starts_with(scenario.system->name + ".")) {
-            refuse(m, "/tuning/" + knob.name, "the knob " + quote_json(knob.name),
+            refuse(m, "/tuning/" + knob.name, "the knob " + json_quoted(knob.name),
                    "another system has it");
         }
     }

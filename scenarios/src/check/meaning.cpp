@@ -85,7 +85,7 @@ void Meaning::error(const std::string& pointer, std::string code, std::string me
     Span const own = span(pointer);
     Span const other = against.empty() ? own : span(against);
     auto const place = [&](std::string_view of, const Span& where) {
-        return findings.place(quote_json(key_in(of)), where);
+        return findings.place(json_quoted(key_in(of)), where);
     };
     if (own.file == 0) {
         findings.add(

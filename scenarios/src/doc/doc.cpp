@@ -4,6 +4,7 @@
 #include "broker_core/base/probes.h"
 #include "faults/kinds.h"
 #include "faults/mutant_table.h"
+#include "files/suggest.h"
 #include "reports/terms/rules.h"
 #include "scenarios/src/format/catalogue.h"
 #include "scenarios/src/format/keys.h"
@@ -12,7 +13,6 @@
 #include "scenarios/src/format/scalar.h"
 #include "scenarios/src/format/targets.h"
 #include "scenarios/src/syntax/codes.h"
-#include "scenarios/src/syntax/suggest.h"
 
 #include <fmt/format.h>
 

@@ -15,8 +15,8 @@
 #include "scenarios/src/format/properties.h"
 #include "scenarios/src/format/scalar.h"
 #include "scenarios/src/format/targets.h"
-#include "scenarios/src/format/writer.h"
 #include "scenarios/src/syntax/diagnostic.h"
+#include "scenarios/writer.h"
 
 #include <fmt/format.h>
 
@@ -38,7 +38,7 @@ std::string joined(const std::vector<std::string>& items) {
 std::string enumeration(const std::vector<std::string_view>& words) {
     std::vector<std::string> quoted;
     for (std::string_view const word : words) {
-        quoted.push_back(quote_json(word));
+        quoted.push_back(json_quoted(word));
     }
     return fmt::format(R"({{"enum": [{}]}})", joined(quoted));
 }
@@ -48,8 +48,8 @@ template <class Describe>
 std::string described(const std::vector<std::string_view>& words, Describe describe) {
     std::vector<std::string> forms;
     for (std::string_view const word : words) {
-        forms.push_back(fmt::format(R"({{"const": {}, "description": {}}})", quote_json(word),
-                                    quote_json(describe(word))));
+        forms.push_back(fmt::format(R"({{"const": {}, "description": {}}})", json_quoted(word),
+                                    json_quoted(describe(word))));
     }
     return fmt::format(R"({{"anyOf": [{}]}})", joined(forms));
 }
@@ -101,7 +101,7 @@ std::string name_of_a_system() {
     for (const KnobRow& knob : knob_table()) {
         own.insert(knob.key.key.substr(0, knob.key.key.find('.')));
     }
-    return quote_json(fmt::format(R"(^(?!({})\.)[a-z0-9-]+\.[a-z0-9_]+$)", fmt::join(own, "|")));
+    return json_quoted(fmt::format(R"(^(?!({})\.)[a-z0-9-]+\.[a-z0-9_]+$)", fmt::join(own, "|")));
 }
 
 std::string any_event() {
@@ -275,7 +275,7 @@ std::string arguments_of(FaultKind kind, Inherits inherits) {
         if (row->key == "comment" || has_word(rules_of(kind).args, row->key)) {
             std::string const value = reference(fmt::format("args.{}", row->key));
             properties.push_back(
-                fmt::format("{}: {}", quote_json(row->key),
+                fmt::format("{}: {}", json_quoted(row->key),
                             inherits == Inherits::no
                                 ? value
                                 : fmt::format(R"({{"anyOf": [{}, {{"type": "null"}}]}})", value)));
@@ -326,8 +326,8 @@ bool is_identity(const KeyRow& row) {
 std::string property_of(const KeyRow& row, Inherits inherits) {
     std::string value = whole_value(row, inherits);
     if (row.type == ValueType::any && value == "{}") {
-        return fmt::format(R"({}: {{"description": {}}})", quote_json(row.key),
-                           quote_json(row.text));
+        return fmt::format(R"({}: {{"description": {}}})", json_quoted(row.key),
+                           json_quoted(row.text));
     }
     bool const null = inherits == Inherits::yes && !is_identity(row);
     std::string const forms = null ? value + R"(, {"type": "null"})" : value;
@@ -335,8 +335,8 @@ std::string property_of(const KeyRow& row, Inherits inherits) {
         row.fallback.empty() ? "" : fmt::format(" Default: {}.", row.fallback);
     std::string_view const text =
         row.place == "faults.random" ? meaning_of(*fault_kind_named(row.key)) : row.text;
-    return fmt::format(R"({}: {{"description": {}, "anyOf": [{}]}})", quote_json(row.key),
-                       quote_json(std::string{text} + "." + fallback), forms);
+    return fmt::format(R"({}: {{"description": {}, "anyOf": [{}]}})", json_quoted(row.key),
+                       json_quoted(std::string{text} + "." + fallback), forms);
 }
 
 /// Returns the JSON Schema clauses for the required and the mutually exclusive keys of the object
@@ -402,7 +402,7 @@ std::string required_of(std::string_view place) {
     std::vector<std::string> required;
     for (const KeyRow* row : keys_of(place)) {
         if (row->required) {
-            required.push_back(quote_json(row->key));
+            required.push_back(json_quoted(row->key));
         }
     }
     return required.empty() ? "" : fmt::format(R"("required": [{}], )", joined(required));
@@ -455,7 +455,7 @@ std::string whole_file() {
 
 std::string pattern(std::string_view name, std::string_view text, std::string_view expression) {
     return fmt::format(R"("{}": {{"type": "string", "description": {}, "pattern": {}}})", name,
-                       quote_json(text), quote_json(expression));
+                       json_quoted(text), json_quoted(expression));
 }
 
 /// Defines each argument of a fault once, as "args.NAME".
@@ -471,11 +471,11 @@ std::string definitions() {
     constexpr std::string_view number = "([0-9]+|[0-9]+\\.[0-9]+)";
     std::string const time = fmt::format("{}(ns|us|ms|s|m|h)$", number);
     auto const shared = [](std::string_view name, const std::string& place, Inherits inherits) {
-        return fmt::format("{}: {}", quote_json(name), object_of(place, inherits));
+        return fmt::format("{}: {}", json_quoted(name), object_of(place, inherits));
     };
     auto const drawn = [](ValueType type, std::int64_t low) {
         KeyRow const row{.type = type, .low = low};
-        return fmt::format("{}: {}", quote_json(shared_drawn(row)), drawn_value(row));
+        return fmt::format("{}: {}", json_quoted(shared_drawn(row)), drawn_value(row));
     };
     return joined(
         {drawn(ValueType::duration, 0), drawn(ValueType::duration, 1), drawn(ValueType::size, 0),

@@ -523,4 +523,9 @@ bool deletes_records(const RunConfig& config) {
            });
 }
 
+DrawnRun drawn_run(const Scenario& scenario, std::uint64_t seed) {
+    RunConfig config = draw_run(scenario, seed);
+    return {config.brokers, std::move(config.plan), std::move(config.drawn_values)};
+}
+
 }  // namespace brokersim

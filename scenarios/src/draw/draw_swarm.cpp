@@ -192,8 +192,7 @@ void draw_message_kinds(ClassStreams& streams, Element& element) {
 /// failure.
 void draw_rare_shape(ClassStreams& streams, const FaultPhase& phase, Element& element) {
     constexpr std::uint32_t ring_needs = 5;
-    // A bridge works with 3 brokers, but lowering this would change the faults of stored seeds.
-    constexpr std::uint32_t bridge_needs = 4;
+    constexpr std::uint32_t bridge_needs = 3;
     constexpr std::array shapes = {Shape::minority_third, Shape::bridge, Shape::majorities_ring};
     std::size_t const possible = phase.brokers >= ring_needs     ? 3
                                  : phase.brokers >= bridge_needs ? 2

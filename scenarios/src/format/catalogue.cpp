@@ -2,8 +2,8 @@
 #include "scenarios/src/format/catalogue.h"
 
 #include "faults/mutant_table.h"
+#include "files/suggest.h"
 #include "scenarios/src/format/properties.h"
-#include "scenarios/src/syntax/suggest.h"
 
 #include <fmt/format.h>
 

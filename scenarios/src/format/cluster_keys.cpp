@@ -16,13 +16,13 @@ void read_image(Reading& in, ClusterSpec& cluster) {
     if (std::optional<std::string> const image = in.text("image")) {
         cluster.image = path_beside(in.findings().files[in.span("image").file].path, *image);
         if (!is_file(cluster.image)) {
-            in.error("image", "SCN213", "there is no file " + quote_json(*image));
+            in.error("image", "SCN213", "there is no file " + json_quoted(*image));
         }
     }
 }
 
 std::string write_image(const Writing& /*out*/, const ClusterSpec& cluster) {
-    return cluster.image.empty() ? "" : quote_json(file_name_of(cluster.image));
+    return cluster.image.empty() ? "" : json_quoted(file_name_of(cluster.image));
 }
 
 void read_topic_name(Reading& in, TopicSpec& topic) {
@@ -34,7 +34,7 @@ void read_topic_name(Reading& in, TopicSpec& topic) {
         topic.name.find_first_of("/()") != std::string::npos) {
         in.error("name", "SCN014", "a topic name has 1 to 249 characters, without / ( )");
     } else if (std::ranges::count(*in.topics, topic.name, &TopicSpec::name) > 0) {
-        in.error("name", "SCN223", "duplicate topic " + quote_json(topic.name));
+        in.error("name", "SCN223", "duplicate topic " + json_quoted(topic.name));
     }
 }
 
@@ -82,7 +82,7 @@ constexpr Key<TopicSpec> topic_rows[] = {
         .range(0, year).or_else("0s"),
     key<&TopicSpec::first_offset, &TopicConfig::first_offset>("first_offset", integer,
         "offset of the first record, as in a copy of a topic that keeps its offsets")
-        .range(0, 9'223'372'036'000'000'000).or_else("0").omitted(Omit::default_from_hash),
+        .range(0, 9'223'372'036'000'000'000).or_else("0"),
 };
 
 constexpr Key<ClusterSpec> network_rows[] = {
@@ -95,7 +95,7 @@ constexpr Key<ClusterSpec> network_rows[] = {
     key<&ClusterSpec::queue_capacity, &RunConfig::queue_capacity>("queue_capacity", integer,
         "messages in flight from one broker to another, until the faults end; with one more, a "
         "random one is dropped; 0: no limit")
-        .range(0, 1'000'000).or_else("0").omitted(Omit::default_from_hash),
+        .range(0, 1'000'000).or_else("0"),
 };
 
 constexpr Key<ClusterSpec> disk_rows[] = {
@@ -110,7 +110,7 @@ constexpr Key<ClusterSpec> disk_rows[] = {
         .range(0, minute),
     key<&ClusterSpec::disk_sector>("sector", word,
         "unit that a power loss keeps or drops as a whole")
-        .of("512B 4KiB").or_else("512B").omitted(Omit::default_from_hash),
+        .of("512B 4KiB").or_else("512B"),
     key<&ClusterSpec::disk_profile, &DiskOfBroker::profile>("profile", word,
         "guarantees of disk and file system: see faults/disk_profile.h")
         .of("strict ext4_ordered xfs ext4_data btrfs odirect_dsync nopsow liar slow full")

@@ -184,7 +184,7 @@ public:
         JsonDocument document = read(path, file);
         for (JsonError& error : document.errors) {
             findings_.error(error.span, "", std::move(error.code), std::move(error.message),
-                            std::move(error.help), std::move(error.replacement));
+                            std::move(error.help));
         }
         if (!document.root) {
             return std::nullopt;
@@ -254,7 +254,7 @@ private:
             return refuse("SCN213", "the path is outside the repository");
         }
         if (std::find(chain_.begin(), chain_.end(), base) != chain_.end()) {
-            return refuse("SCN213", fmt::format("{} extends itself", quote_json(item.text)));
+            return refuse("SCN213", fmt::format("{} extends itself", json_quoted(item.text)));
         }
         if (chain_.size() >= deepest_chain || findings_.files.size() >= files_at_most) {
             return refuse(
@@ -264,7 +264,7 @@ private:
                     deepest_chain, files_at_most));
         }
         if (!fs::is_regular_file(base, ignored)) {
-            return refuse("SCN213", fmt::format("there is no file {}", quote_json(item.text)),
+            return refuse("SCN213", fmt::format("there is no file {}", json_quoted(item.text)),
                           in_library.error);
         }
         std::optional<JsonValue> tree = load(base, std::nullopt);
@@ -315,7 +315,7 @@ std::string with_paths_of_bases(const SourceFile& file) {
         const Span& span = item->span;
         std::size_t const begin = byte_at(text, span.line, span.column);
         text.replace(begin, byte_at(text, span.line, span.column + span.length) - begin,
-                     quote_json(base.lexically_relative(folder).string()));
+                     json_quoted(base.lexically_relative(folder).string()));
     }
     return text;
 }

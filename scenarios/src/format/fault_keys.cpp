@@ -23,7 +23,7 @@ void read_random_faults(Reading& in, FaultSpec& faults) {
 std::string write_random_faults(const Writing& out, const FaultSpec& faults) {
     std::vector<std::string> kinds;
     for (const RandomFault& fault : faults.random) {
-        kinds.push_back(quote_json(name_of(fault.kind)) + ": " +
+        kinds.push_back(json_quoted(name_of(fault.kind)) + ": " +
                         as_object(write_members(out, random_keys, fault)));
     }
     return kinds.empty() ? "" : as_object(kinds);
@@ -41,14 +41,14 @@ constexpr Key<FaultSpec> faults_rows[] = {
     key<&FaultSpec::swarm_kinds>("swarm_kinds", integer,
         "how many kinds a swarm draws besides crash and partition; 0: each kind has its own "
         "probability, which gives about twenty")
-        .range(0, 50).or_else("0").omitted(Omit::default_from_hash),
+        .range(0, 50).or_else("0"),
     key<&FaultSpec::swarm_pace>("swarm_pace", integer,
         "frequency of the faults of a swarm, in percent; above 100, each kind draws its own up to "
         "this one, and its faults get shorter in proportion")
-        .range(1, 10'000).or_else("100").omitted(Omit::default_from_hash),
+        .range(1, 10'000).or_else("100"),
     key<&FaultSpec::swarm_aimed>("swarm_aimed", integer,
         "percent of the kinds of a swarm whose faults wait for the event rare_probe")
-        .range(0, 100).or_else("0").omitted(Omit::default_from_hash),
+        .range(0, 100).or_else("0"),
     section<&FaultSpec::limits, limit_keys>("limits", "how many brokers may be affected at once")
         .written_last(),
     key<&FaultSpec::heal, &RunConfig::heal>("heal", word,
@@ -125,7 +125,7 @@ void check_target(Reading& in, const Target& aim, const Span& span, const std::s
 std::vector<std::string> quoted_targets(const std::vector<Target>& targets) {
     std::vector<std::string> quoted;
     for (const Target& one : targets) {
-        quoted.push_back(quote_json(one.text));
+        quoted.push_back(json_quoted(one.text));
     }
     return quoted;
 }
@@ -152,7 +152,7 @@ void read_only(Reading& in, Element& element) {
             std::optional<std::string> const near = nearest(message, candidates);
             in.error("only", at == message_words.end() ? "SCN011" : "SCN224",
                      fmt::format("{} does not affect messages of kind {}", name_of(in.rules->kind),
-                                 quote_json(message)),
+                                 json_quoted(message)),
                      near ? fmt::format("did you mean \"{}\"?", *near) : "");
             element.only = 0;
             return;
@@ -165,7 +165,7 @@ std::string write_only(const Writing& /*out*/, const Element& element) {
     std::vector<std::string> messages;
     for (std::size_t i = 0; i < message_words.size(); ++i) {
         if ((element.only & (1U << i)) != 0) {
-            messages.push_back(quote_json(message_words[i]));
+            messages.push_back(json_quoted(message_words[i]));
         }
     }
     return as_list(messages);

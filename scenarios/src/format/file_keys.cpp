@@ -49,14 +49,14 @@ void check_name(Reading& in, Scenario& scenario) {
     } else if (scenario.name != stem && is_plain_name(stem)) {
         // A file whose name is not a valid scenario name, such as "x (1).json", is exempt.
         in.error("name", "SCN215",
-                 fmt::format("the name differs from the file name, {}", quote_json(stem)),
-                 "write " + quote_json(stem), quote_json(stem));
+                 fmt::format("the name differs from the file name, {}", json_quoted(stem)),
+                 "write " + json_quoted(stem), json_quoted(stem));
     }
 }
 
 /// A child of a matrix is written with the name of its file.
 std::string write_name(const Writing& /*out*/, const Scenario& scenario) {
-    return quote_json(scenario.name.substr(0, scenario.name.find('@')));
+    return json_quoted(scenario.name.substr(0, scenario.name.find('@')));
 }
 
 void check_why(Reading& in, Scenario& scenario) {
@@ -74,7 +74,7 @@ void read_system(Reading& in, Scenario& scenario) {
 }
 
 std::string write_system(const Writing& /*out*/, const Scenario& scenario) {
-    return scenario.system == nullptr ? "" : quote_json(scenario.system->name);
+    return scenario.system == nullptr ? "" : json_quoted(scenario.system->name);
 }
 
 void read_knobs(Reading& in, TuningSpec& tuning) {
@@ -113,7 +113,7 @@ void read_plant(Reading& in, Scenario& scenario) {
 }
 
 std::string write_plant(const Writing& /*out*/, const Scenario& scenario) {
-    return scenario.plant.empty() ? "" : as_list({quote_json(scenario.plant)});
+    return scenario.plant.empty() ? "" : as_list({json_quoted(scenario.plant)});
 }
 
 void need_expect(Reading& in, Scenario& /*scenario*/) {
@@ -205,7 +205,7 @@ ValueError unknown_word(std::string code, std::string message, std::string_view 
     std::optional<std::string> const near = nearest(unknown, candidates);
     return {std::move(code), std::move(message),
             near ? fmt::format("did you mean \"{}\"?", *near) : std::move(other_help),
-            near ? quote_json(*near) : ""};
+            near ? json_quoted(*near) : ""};
 }
 
 std::optional<ValueError> unknown_bug(const std::string& bug) {
@@ -217,7 +217,7 @@ std::optional<ValueError> unknown_bug(const std::string& bug) {
         candidates.push_back({row.name});
         candidates.push_back({row.id});
     }
-    return unknown_word("SCN211", quote_json(bug) + " is not the id or name of a planted bug", bug,
+    return unknown_word("SCN211", json_quoted(bug) + " is not the id or name of a planted bug", bug,
                         candidates, "`brokersim scenario doc plant` lists them");
 }
 

@@ -1,7 +1,7 @@
 // Stores diagnostics with their source lines.
 #include "scenarios/src/format/findings.h"
 
-#include "files/encoding.h"
+#include "files/escape.h"
 
 #include <fmt/format.h>
 
@@ -13,17 +13,6 @@ namespace {
 /// Longer lines are not printed below the message.
 constexpr std::size_t longest_line_shown = 500;
 
-/// A line that people and tools can read: bytes that are no UTF-8 become U+FFFD.
-std::string readable(const std::string& line) {
-    std::string text;
-    for (std::size_t at = 0; at < line.size();) {
-        Character const one = character_at(line, at);
-        append_utf8(text, one.size == 0 ? 0xfffd : one.code);
-        at += std::max<std::size_t>(one.size, 1);
-    }
-    return text;
-}
-
 }  // namespace
 
 void Findings::add(Span span, std::string pointer, ValueError error,
@@ -34,7 +23,7 @@ void Findings::add(Span span, std::string pointer, ValueError error,
     }
     const SourceFile& file = files[span.file];
     // Omits a long source line: it may be a megabyte long, and be copied for hundreds of errors.
-    std::string line = readable(file.line(span.line).substr(0, longest_line_shown + 1));
+    std::string line = clean_utf8(file.line(span.line).substr(0, longest_line_shown + 1));
     if (line.size() > longest_line_shown) {
         line.clear();
     }

@@ -84,31 +84,30 @@ std::string write_field(const Writing& out, const Distribution& field) {
 }
 
 std::string write_field(const Writing& out, const std::string& field) {
-    return field.empty() && !out.row->required ? "" : quote_json(field);
+    return field.empty() && !out.row->required ? "" : json_quoted(field);
 }
 
 std::string write_field(const Writing& /*out*/, const std::vector<std::string>& field) {
     std::vector<std::string> items;
     for (const std::string& text : field) {
-        items.push_back(quote_json(text));
+        items.push_back(json_quoted(text));
     }
     return as_list(items);
 }
 
 std::string write_field(const Writing& /*out*/, const Target& field) {
-    return quote_json(field.text);
+    return json_quoted(field.text);
 }
 
 void add_member(std::vector<std::string>& members, const Writing& out, const std::string& json) {
     const KeyOptions& row = *out.row;
     bool const hashed = out.form == Form::hashed;
-    bool const omits_default =
-        row.omit == Omit::if_default || (row.omit == Omit::default_from_hash && hashed);
     if (json.empty() || (row.omit == Omit::from_hash && hashed) ||
-        (omits_default && (json == row.fallback || json == quote_json(row.fallback)))) {
+        (row.omit == Omit::if_default &&
+         (json == row.fallback || json == json_quoted(row.fallback)))) {
         return;
     }
-    members.push_back(quote_json(row.key) + ": " + json);
+    members.push_back(json_quoted(row.key) + ": " + json);
 }
 
 std::string as_object(const std::vector<std::string>& members) {

@@ -31,10 +31,7 @@ enum class Form : std::uint8_t { resolved, hashed };
 /// When the writer leaves a key out, although its field has a value.
 enum class Omit : std::uint8_t {
     never,
-    from_hash,  // the key does not affect a run
-    /// Left out of the hash while it has its default. Use it for every new key with a default, so
-    /// that older scenarios keep their hash.
-    default_from_hash,
+    from_hash,       // the key does not affect a run
     if_default,      // in both forms: for new arguments of faults, which stored plans contain
     if_below_range,  // in both forms: such a value means that the key was not given
 };

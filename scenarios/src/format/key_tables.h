@@ -1,9 +1,9 @@
 // The tables of keys, one for each object of the format, and the functions that they share.
 #pragma once
 
+#include "files/suggest.h"
 #include "scenarios/src/format/key_binding.h"
 #include "scenarios/src/format/targets.h"
-#include "scenarios/src/syntax/suggest.h"
 
 namespace brokersim::key_tables {
 
@@ -61,7 +61,7 @@ void read_partition_key(Reading& in, Spec& spec) {
 }
 template <class Spec>
 std::string write_partition_key(const Writing& /*out*/, const Spec& spec) {
-    return spec.partition ? quote_json(spec.partition_text) : "";
+    return spec.partition ? json_quoted(spec.partition_text) : "";
 }
 
 /// Reports the keys of a fault that its kind does not support (SCN224).

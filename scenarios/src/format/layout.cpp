@@ -76,7 +76,7 @@ private:
             const JsonMember& member = value.members[i];
             bool const last = i + 1 == value.members.size();
             std::string const line =
-                quote_json(member.key) + ": " + one_line(member.value) + (last ? "" : ",");
+                json_quoted(member.key) + ": " + one_line(member.value) + (last ? "" : ",");
             std::size_t const width = characters(line);
             bool const whole = indent + indent_step + width <= layout_columns &&
                                !has_comments_inside(member.value);
@@ -89,7 +89,7 @@ private:
                 continue;
             }
             new_line_for(member.value, indent + indent_step);
-            put(quote_json(member.key) + ": ");
+            put(json_quoted(member.key) + ": ");
             write(member.value, indent + indent_step, 1, false);
             put(last ? "" : ",");
             fresh = !whole || !is_short(member.value);
@@ -188,7 +188,7 @@ std::string one_line(const JsonValue& value) {
         case JsonValue::Kind::number:
             return value.text;
         case JsonValue::Kind::string:
-            return quote_json(value.text);
+            return json_quoted(value.text);
         case JsonValue::Kind::list:
             for (const JsonValue& item : value.items) {
                 text += (text.empty() ? "" : ", ") + one_line(item);
@@ -198,7 +198,8 @@ std::string one_line(const JsonValue& value) {
             break;
     }
     for (const JsonMember& member : value.members) {
-        text += (text.empty() ? "" : ", ") + quote_json(member.key) + ": " + one_line(member.value);
+        text +=
+            (text.empty() ? "" : ", ") + json_quoted(member.key) + ": " + one_line(member.value);
     }
     return "{" + text + "}";
 }

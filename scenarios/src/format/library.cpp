@@ -4,8 +4,8 @@
 #include "files/file_kind.h"
 #include "files/folder_walk.h"
 #include "files/installation.h"
+#include "files/suggest.h"
 #include "files/text_input.h"
-#include "scenarios/src/syntax/suggest.h"
 
 #include <fmt/format.h>
 
@@ -16,12 +16,6 @@ namespace brokersim {
 namespace {
 
 namespace fs = std::filesystem;
-
-std::string lower_case(std::string text) {
-    std::transform(text.begin(), text.end(), text.begin(),
-                   [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c; });
-    return text;
-}
 
 /// Whether a file in a folder is a scenario. The folders also contain the editor schema, pinned
 /// failures and results, which may have been renamed, so the content decides in the end.

@@ -1,8 +1,8 @@
 // Reads a matrix, names its children, and applies their values to the tree.
 #include "scenarios/src/format/matrix.h"
 
+#include "files/suggest.h"
 #include "scenarios/src/format/keys.h"
-#include "scenarios/src/syntax/suggest.h"
 
 #include <fmt/format.h>
 
@@ -95,7 +95,7 @@ bool read_axis(Findings& findings, const JsonMember& member, std::vector<Axis>& 
     const KeyRow* const row = in_object ? find_key(path.place, path.key) : nullptr;
     if (row == nullptr || !is_single(row->type) || path.place.empty()) {
         findings.add(member.key_span, at,
-                     {"SCN226", fmt::format("a matrix cannot vary {}", quote_json(member.key)),
+                     {"SCN226", fmt::format("a matrix cannot vary {}", json_quoted(member.key)),
                       unknown_path_help(member.key)});
         return false;
     }

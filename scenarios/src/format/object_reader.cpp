@@ -3,8 +3,8 @@
 #include "scenarios/src/format/object_reader.h"
 
 #include "broker_core/base/check.h"
+#include "files/suggest.h"
 #include "scenarios/src/format/knobs.h"
-#include "scenarios/src/syntax/suggest.h"
 
 #include <fmt/format.h>
 
@@ -73,7 +73,7 @@ void ObjectReader::check_keys(const std::vector<std::string_view>& not_required)
         if (auto const instead = place_ == "tuning" ? deleted_knob(member.key) : std::nullopt) {
             findings_->warn(
                 member.key_span, pointer_to(pointer_, member.key), deleted_knob_code,
-                fmt::format("the knob {} no longer exists: {}", quote_json(member.key), *instead),
+                fmt::format("the knob {} no longer exists: {}", json_quoted(member.key), *instead),
                 "remove it; outside a matrix, `brokersim scenario check --fix` does");
         } else {
             report_unknown(member);
@@ -110,10 +110,10 @@ void ObjectReader::report_unknown(const JsonMember& member) {
     }
     bool const knob = place_ == "tuning";
     ValueError made{knob ? "SCN218" : "SCN010",
-                    fmt::format("unknown {} {}", knob ? "knob" : "key", quote_json(member.key))};
+                    fmt::format("unknown {} {}", knob ? "knob" : "key", json_quoted(member.key))};
     if (std::optional<std::string> const near = nearest(member.key, here)) {
         made.help = fmt::format("did you mean \"{}\"?", *near);
-        made.replacement = value_->find(*near) == nullptr ? quote_json(*near) : "";
+        made.replacement = value_->find(*near) == nullptr ? json_quoted(*near) : "";
     } else {
         for (const KeyRow& row : key_table()) {
             if (row.key == member.key && row.place != place_ && row.place != "distribution") {

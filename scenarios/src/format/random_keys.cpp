@@ -77,7 +77,7 @@ void read_random_shapes(Reading& in, RandomFault& fault) {
 std::string write_random_shapes(const Writing& /*out*/, const RandomFault& fault) {
     std::vector<std::string> names;
     for (Shape const shape : fault.shapes) {
-        names.push_back(quote_json(name_of(shape)));
+        names.push_back(json_quoted(name_of(shape)));
     }
     return as_list(names);
 }

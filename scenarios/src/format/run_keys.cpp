@@ -70,7 +70,7 @@ void read_steps_of_variation(Reading& in, RunSpec& run) {
 }
 
 std::string write_steps_of_variation(const Writing& /*out*/, const RunSpec& run) {
-    return run.variation.empty() ? "" : quote_json(write_variation(run.variation));
+    return run.variation.empty() ? "" : json_quoted(write_variation(run.variation));
 }
 
 void check_one_expectation(Reading& in, ExpectSpec& /*expect*/) {
@@ -126,7 +126,7 @@ void read_repro(Reading& in, Regression& regression) {
 std::string write_repro(const Writing& out, const Regression& regression) {
     return regression.repro.empty()
                ? ""
-               : quote_json(path_written_in(out.scenario->path, regression.repro));
+               : json_quoted(path_written_in(out.scenario->path, regression.repro));
 }
 
 // clang-format off

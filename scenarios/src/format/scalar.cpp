@@ -1,7 +1,7 @@
 // Reads and writes single values, using only integer arithmetic.
 #include "scenarios/src/format/scalar.h"
 
-#include "scenarios/src/syntax/suggest.h"
+#include "files/suggest.h"
 
 #include <fmt/format.h>
 
@@ -167,7 +167,7 @@ Outcome read_duration(const KeyRow& row, const JsonValue& value) {
         bool const is_plain = number && number->rest.empty();
         // The automatic fix assumes seconds; `scenario check --fix` prints the value that it
         // writes.
-        std::string const fixed = is_plain ? quote_json(value.text + "s") : "";
+        std::string const fixed = is_plain ? json_quoted(value.text + "s") : "";
         return wrong("SCN017", "a duration needs a unit",
                      is_plain ? fmt::format("write {} or \"{}ms\"", fixed, value.text)
                               : "write \"250ms\" or \"2s\"",
@@ -178,7 +178,7 @@ Outcome read_duration(const KeyRow& row, const JsonValue& value) {
     }
     std::optional<Decimal> const decimal = split_decimal(value.text);
     if (!decimal) {
-        return wrong("SCN017", fmt::format("{} is not a duration", quote_json(value.text)),
+        return wrong("SCN017", fmt::format("{} is not a duration", json_quoted(value.text)),
                      "write \"250ms\" or \"2s\"");
     }
     for (const Unit& unit : time_units) {
@@ -189,11 +189,11 @@ Outcome read_duration(const KeyRow& row, const JsonValue& value) {
         if (!nanoseconds) {
             return wrong("SCN017",
                          fmt::format("{} is not a whole number of nanoseconds, or too long",
-                                     quote_json(value.text)));
+                                     json_quoted(value.text)));
         }
         if (decimal->negative && row.low >= 0) {
             return wrong("SCN017", fmt::format("\"{}\" cannot be negative", row.key),
-                         "remove the sign", quote_json(value.text.substr(1)));
+                         "remove the sign", json_quoted(value.text.substr(1)));
         }
         return in_range(row, *nanoseconds);
     }
@@ -207,7 +207,7 @@ Outcome read_duration(const KeyRow& row, const JsonValue& value) {
 Outcome read_size(const KeyRow& row, const JsonValue& value) {
     if (value.is(JsonValue::Kind::number)) {
         return wrong("SCN019", "a size needs a unit", "write \"" + value.text + "B\"",
-                     quote_json(value.text + "B"));
+                     json_quoted(value.text + "B"));
     }
     if (!value.is(JsonValue::Kind::string)) {
         return wrong_type(row, value);
@@ -231,7 +231,7 @@ Outcome read_size(const KeyRow& row, const JsonValue& value) {
         return wrong("SCN019", fmt::format("\"{}\" is ambiguous", std::string{decimal->rest}),
                      "write " + fixed, fixed);
     }
-    return wrong("SCN019", fmt::format("{} is not a size", quote_json(value.text)),
+    return wrong("SCN019", fmt::format("{} is not a size", json_quoted(value.text)),
                  "write \"512B\" or \"64KiB\"; units are B, KiB, MiB and GiB");
 }
 
@@ -278,7 +278,7 @@ Outcome read_probability(const KeyRow& row, const JsonValue& value) {
 
 Outcome read_rate(const KeyRow& row, const JsonValue& value) {
     if (value.is(JsonValue::Kind::number)) {
-        std::string const fixed = quote_json(value.text + "/s");
+        std::string const fixed = json_quoted(value.text + "/s");
         return wrong_type(row, value, "write " + fixed, fixed);
     }
     if (!value.is(JsonValue::Kind::string)) {
@@ -289,7 +289,7 @@ Outcome read_rate(const KeyRow& row, const JsonValue& value) {
     }
     std::optional<Decimal> const decimal = split_decimal(value.text);
     if (!decimal || decimal->negative || (decimal->rest != "/s" && decimal->rest != "/m")) {
-        return wrong("SCN012", fmt::format("{} is not a rate", quote_json(value.text)),
+        return wrong("SCN012", fmt::format("{} is not a rate", json_quoted(value.text)),
                      R"(write "200/s", "30/m" or "spread")");
     }
     // The result is in messages per 1000 s; a rate per minute is rounded down.
@@ -312,7 +312,7 @@ Outcome read_word(const KeyRow& row, const JsonValue& value) {
     if (!value.is(JsonValue::Kind::string)) {
         bool const is_known = value.is(JsonValue::Kind::number) &&
                               std::find(words.begin(), words.end(), meant) != words.end();
-        std::string const fixed = is_known ? quote_json(std::string{meant}) : "";
+        std::string const fixed = is_known ? json_quoted(std::string{meant}) : "";
         return wrong_type(row, value, is_known ? "write " + fixed : "", fixed);
     }
     std::vector<Candidate> candidates;
@@ -326,9 +326,9 @@ Outcome read_word(const KeyRow& row, const JsonValue& value) {
     }
     std::optional<std::string> const near = nearest(meant, candidates);
     return wrong("SCN011",
-                 fmt::format("unknown word {} for \"{}\"", quote_json(value.text), row.key),
+                 fmt::format("unknown word {} for \"{}\"", json_quoted(value.text), row.key),
                  near ? fmt::format("did you mean \"{}\"?", *near) : "words are " + allowed,
-                 near ? quote_json(*near) : "");
+                 near ? json_quoted(*near) : "");
 }
 
 /// Writes `value` with the largest unit of which it is a whole multiple.
@@ -383,8 +383,8 @@ std::expected<std::uint64_t, ValueError> read_seed(const JsonValue& value) {
         bool const bare = value.is(JsonValue::Kind::number) && is_plain_integer(value.text);
         return wrong("SCN021",
                      "a seed is a string, because JSON tools lose digits of 64-bit numbers",
-                     bare ? "write " + quote_json(value.text) : "write \"0x9e37\" or \"42\"",
-                     bare ? quote_json(value.text) : "");
+                     bare ? "write " + json_quoted(value.text) : "write \"0x9e37\" or \"42\"",
+                     bare ? json_quoted(value.text) : "");
     }
     std::string_view digits = value.text;
     unsigned base = 10;
@@ -405,7 +405,7 @@ std::expected<std::uint64_t, ValueError> read_seed(const JsonValue& value) {
         seed = good ? seed * base + digit : 0;
     }
     if (!good || seed > UINT64_MAX) {
-        return wrong("SCN021", fmt::format("{} is not a 64-bit seed", quote_json(value.text)),
+        return wrong("SCN021", fmt::format("{} is not a 64-bit seed", json_quoted(value.text)),
                      "write \"0x9e37\" or \"42\"");
     }
     return static_cast<std::uint64_t>(seed);
@@ -436,22 +436,22 @@ std::string write_scalar(const KeyRow& row, std::int64_t value) {
         case ValueType::boolean:
             return value != 0 ? "true" : "false";
         case ValueType::duration:
-            return quote_json(write_duration(value));
+            return json_quoted(write_duration(value));
         case ValueType::auto_or_duration:
-            return value < 0 ? "\"auto\"" : quote_json(write_duration(value));
+            return value < 0 ? "\"auto\"" : json_quoted(write_duration(value));
         case ValueType::size:
-            return quote_json(write_size(value));
+            return json_quoted(write_size(value));
         case ValueType::probability:
             return write_probability(value);
         case ValueType::rate:
             if (value == spread_rate) {
-                return quote_json("spread");
+                return json_quoted("spread");
             }
             return value % 1'000 == 0 ? fmt::format("\"{}/s\"", value / 1'000)
                                       : fmt::format("\"{}.{:03}/s\"", value / 1'000, value % 1'000);
         case ValueType::word: {
             std::vector<std::string_view> const words = words_of(row);
-            return quote_json(words[static_cast<std::size_t>(value)]);
+            return json_quoted(words[static_cast<std::size_t>(value)]);
         }
         case ValueType::any:
         case ValueType::text:

@@ -5,8 +5,7 @@
 // unless noted. For a key that takes a word, the Distribution holds the index of the word.
 #pragma once
 
-#include "broker_core/base/tuning.h"
-#include "broker_core/broker/topics.h"
+#include "broker_core/base/ids.h"
 #include "faults/fault.h"
 #include "scenarios/src/format/value.h"
 #include "scenarios/src/format/variation.h"
@@ -333,5 +332,13 @@ struct Scenario {
     /// 64-bit hash of the resolved form, without names and comments.
     std::uint64_t hash = 0;
 };
+
+/// The part of draw_run() that tools show and store. They need not know the broker's tuning.
+struct DrawnRun {
+    std::uint32_t brokers = 0;
+    std::vector<Element> plan;
+    std::vector<std::string> values;  // RunConfig::drawn_values
+};
+DrawnRun drawn_run(const Scenario& scenario, std::uint64_t seed);
 
 }  // namespace brokersim

@@ -30,7 +30,7 @@ void read_kind(Reading& in, Element& element) {
         in.rules = &rules_of(*kind);
         return;
     }
-    ValueError error = unknown_word("SCN011", "unknown fault " + quote_json(*name), *name,
+    ValueError error = unknown_word("SCN011", "unknown fault " + json_quoted(*name), *name,
                                     candidates_of(fault_kind_names));
     if (*name == "kill") {
         error.help = "did you mean \"crash\"?";
@@ -41,7 +41,7 @@ void read_kind(Reading& in, Element& element) {
 }
 
 std::string write_kind(const Writing& /*out*/, const Element& element) {
-    return quote_json(name_of(element.kind));
+    return json_quoted(name_of(element.kind));
 }
 
 void read_script_target(Reading& in, Element& element) {
@@ -109,14 +109,14 @@ void read_script_topology(Reading& in, Element& element) {
         if (std::optional<Shape> const shape = shape_named(*name)) {
             element.shape = *shape;
         } else {
-            in.error("topology", "SCN011", "unknown shape " + quote_json(*name), shapes_help);
+            in.error("topology", "SCN011", "unknown shape " + json_quoted(*name), shapes_help);
         }
     }
 }
 
 std::string write_script_topology(const Writing& /*out*/, const Element& element) {
     if (element.shape != Shape::groups) {
-        return quote_json(name_of(element.shape));
+        return json_quoted(name_of(element.shape));
     }
     std::vector<std::string> groups;
     for (const std::vector<Target>& members : element.groups) {

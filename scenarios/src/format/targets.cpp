@@ -1,7 +1,7 @@
 // Parses targets: a word, nK, or role(argument).
 #include "scenarios/src/format/targets.h"
 
-#include "scenarios/src/syntax/suggest.h"
+#include "files/suggest.h"
 
 #include <fmt/format.h>
 
@@ -147,7 +147,7 @@ std::expected<Target, ValueError> parse_group_target(TargetKind kind, std::strin
     if (kind != TargetKind::member || !number) {
         return std::unexpected<ValueError>{
             {"SCN011",
-             fmt::format("{} is not a {}", quote_json(argument),
+             fmt::format("{} is not a {}", json_quoted(argument),
                          kind == TargetKind::member ? "member" : "group"),
              "write coordinator(billing), members(billing), member(billing) for a random member, "
              "or member(billing/1) for the first one"}};
@@ -176,7 +176,7 @@ std::unexpected<ValueError> unknown_target(std::string_view text) {
         help = fmt::format("write \"{}({})\"", *near, example_argument(*near));
     }
     return std::unexpected<ValueError>{
-        {"SCN011", fmt::format("unknown target {}", quote_json(text)), std::move(help)}};
+        {"SCN011", fmt::format("unknown target {}", json_quoted(text)), std::move(help)}};
 }
 
 std::expected<Target, ValueError> parse_target(std::string_view text,

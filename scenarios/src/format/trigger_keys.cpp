@@ -3,7 +3,7 @@
 #include "scenarios/src/format/key_tables.h"
 #include "scenarios/src/format/properties.h"
 #include "scenarios/src/format/systems.h"
-#include "scenarios/src/format/writer.h"
+#include "scenarios/writer.h"
 
 #include <fmt/format.h>
 
@@ -28,7 +28,7 @@ void check_event_has_partition(Reading& in, Trigger& trigger) {
     auto const events = partition_events();
     if (in.has("partition") && std::ranges::find(events, trigger.event) == events.end()) {
         in.error("partition", "SCN224",
-                 fmt::format("event {} does not belong to a partition", quote_json(trigger.event)),
+                 fmt::format("event {} does not belong to a partition", json_quoted(trigger.event)),
                  fmt::format("events that do: {}", fmt::join(events, " ")));
     }
 }
@@ -42,13 +42,13 @@ void read_work(Reading& in, Trigger& trigger) {
         trigger.on = from_number<ArmOn>(found - arm_words.begin());
         return;
     }
-    in.refuse("on", unknown_word("SCN229", "unknown work in flight " + quote_json(*work), *work,
+    in.refuse("on", unknown_word("SCN229", "unknown work in flight " + json_quoted(*work), *work,
                                  candidates_of(arm_words),
                                  fmt::format("words are {}", fmt::join(arm_words, ", "))));
 }
 
 std::string write_work(const Writing& /*out*/, const Trigger& trigger) {
-    return quote_json(name_of(trigger.on));
+    return json_quoted(name_of(trigger.on));
 }
 
 // clang-format off
@@ -98,7 +98,7 @@ void check_event(Findings& findings, const JsonValue& event, const std::string& 
     }
     findings.add(
         event.span, pointer,
-        unknown_word("SCN229", "unknown event " + quote_json(event.text), event.text, candidates));
+        unknown_word("SCN229", "unknown event " + json_quoted(event.text), event.text, candidates));
 }
 
 std::optional<Trigger> read_trigger(Reading& in, Arming arming) {

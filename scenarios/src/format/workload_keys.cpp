@@ -10,8 +10,8 @@ namespace brokersim::key_tables {
 namespace {
 
 /// Without acks=all, the parser accepts idempotence only as the default (SCN208).
-bool may_write_idempotent(const Writing& out, const WorkloadSpec& workload) {
-    return out.form == Form::hashed || workload.idempotent.largest() == 0 ||
+bool may_write_idempotent(const Writing& /*out*/, const WorkloadSpec& workload) {
+    return workload.idempotent.largest() == 0 ||
            workload.acks.largest() == to_number(ProducerAcks::all);
 }
 
@@ -44,7 +44,7 @@ bool has_group(const Writing& /*out*/, const WorkloadSpec& workload) {
 
 /// Makes `row` a key that only a workload with a group has.
 constexpr Key<WorkloadSpec> of_group(Key<WorkloadSpec> row) {
-    return row.checked_by(need_group).written_if(has_group).omitted(Omit::default_from_hash);
+    return row.checked_by(need_group).written_if(has_group);
 }
 
 void read_step_trigger(Reading& in, StepSpec& step) {
@@ -95,7 +95,7 @@ constexpr Key<WorkloadSpec> workload_rows[] = {
         "partitions_per_request", integer,
         "maximum partitions of one broker that a client names in a produce or fetch request; "
         "above 1, one request in 16 also names a partition that does not exist")
-        .range(1, 1'000).or_else("1").drawn(Pass::early).omitted(Omit::default_from_hash),
+        .range(1, 1'000).or_else("1").drawn(Pass::early),
     key<&WorkloadSpec::first_sequence>("first_sequence", integer,
         "sequence number of a producer's first record; only effective if strict_unknown_producer "
         "is false").range(0, 2'147'483'647).or_else("0"),
@@ -105,26 +105,24 @@ constexpr Key<WorkloadSpec> workload_rows[] = {
         "naive_bump: it retries the batch under a new epoch. implicit_ack: it retries and gives "
         "up as with bump, and counts the batch as delivered once a later one is acknowledged, as "
         "librdkafka does")
-        .of("default naive_bump bump implicit_ack").or_else("default").drawn(Pass::per_producer)
-        .omitted(Omit::default_from_hash),
+        .of("default naive_bump bump implicit_ack").or_else("default").drawn(Pass::per_producer),
     key<&WorkloadSpec::timestamps, &ProducerConfig::timestamps>("timestamps", word,
         "what a producer stamps its records with: the time, the time in a wrong unit, a clock "
         "that is 1.5 s (skewed), two days (ahead) or thirty days (days_ahead) ahead or ten years "
         "behind (past), or one log-append time per batch, as a mirror of another cluster sends it")
         .of("now seconds microseconds ahead past skewed days_ahead log_append").or_else("now")
-        .drawn(Pass::per_producer).omitted(Omit::default_from_hash),
+        .drawn(Pass::per_producer),
     key<&WorkloadSpec::record_age, &ProducerConfig::record_age>("record_age", duration,
         "how much older than its batch a record is, drawn per record: its timestamp is earlier")
-        .range(0, hour).or_else("0s").omitted(Omit::default_from_hash),
+        .range(0, hour).or_else("0s"),
     key<&WorkloadSpec::compression, &ProducerConfig::compression>("compression", word,
         "codec with which a producer compresses its batches")
-        .of("none gzip snappy lz4 zstd").or_else("none").drawn(Pass::per_producer)
-        .omitted(Omit::default_from_hash),
+        .of("none gzip snappy lz4 zstd").or_else("none").drawn(Pass::per_producer),
     key<&WorkloadSpec::pause_for, &ProducerConfig::pause_for>("pause_for", duration,
         "how long a producer pauses after one message in 8, drawn per producer; 0s: never. With "
         "flavour bump another instance takes over meanwhile: it raises the epoch, and the first "
         "one returns with a batch of the old epoch")
-        .range(0, hour).or_else("0s").drawn(Pass::per_producer).omitted(Omit::default_from_hash),
+        .range(0, hour).or_else("0s").drawn(Pass::per_producer),
     key<&WorkloadSpec::retry_backoff, &ProducerConfig::retry_backoff>("retry_backoff", duration,
         "wait before a retry; it doubles with each failure at one leader, up to 1 s; with the "
         "client latency it takes at least 100us").range(0, minute).or_else("100ms"),
@@ -133,14 +131,14 @@ constexpr Key<WorkloadSpec> workload_rows[] = {
     key<&WorkloadSpec::retry_budget, &ProducerConfig::retry_budget>("retry_budget", size,
         "bytes that each producer without idempotence may send again after an unknown outcome, at "
         "least 1KiB a batch; beyond that it gives such batches up. 0B: no limit")
-        .range(0, 1'073'741'824).or_else("0B").omitted(Omit::default_from_hash),
+        .range(0, 1'073'741'824).or_else("0B"),
     key<&WorkloadSpec::request_timeout, &ProducerConfig::request_timeout>(
         "request_timeout", duration,
         "time after which a producer gives up a request without a response")
         .range(ms, 10 * minute).or_else("1s"),
     key<&WorkloadSpec::ack_timeout, &ProducerConfig::ack_timeout>("ack_timeout", duration,
         "time after which brokers answer a producer whose batch too few replicas have stored; 0s: "
-        "as request_timeout").range(0, 10 * minute).or_else("0s").omitted(Omit::default_from_hash),
+        "as request_timeout").range(0, 10 * minute).or_else("0s"),
     key<&WorkloadSpec::delivery_timeout, &ProducerConfig::delivery_timeout>(
         "delivery_timeout", duration,
         "time after which a producer gives up a batch without an ack; it still waits for a "
@@ -150,16 +148,16 @@ constexpr Key<WorkloadSpec> workload_rows[] = {
         .range(1, 1 << 20).or_else("256KiB"),
     key<&WorkloadSpec::fetch_min_bytes, &RunConfig::fetch_min_bytes>("fetch_min_bytes", size,
         "bytes for which a consumer's fetch waits at the broker, for half a second at most")
-        .range(1, 1 << 20).or_else("1B").omitted(Omit::default_from_hash),
+        .range(1, 1 << 20).or_else("1B"),
     key<&WorkloadSpec::reread_after, &RunConfig::reread_after>("reread_after", duration,
         "interval at which a consumer starts over from the first record; 0s: never")
         .range(0, hour).or_else("0s"),
     key<&WorkloadSpec::lookup_every, &RunConfig::lookup_every>("lookup_every", duration,
         "interval at which a client looks up an offset in each partition: the first, the last, or "
-        "that of a time; 0s: never").range(0, hour).or_else("0s").omitted(Omit::default_from_hash),
+        "that of a time; 0s: never").range(0, hour).or_else("0s"),
     key<&WorkloadSpec::mixed_versions, &RunConfig::mixed_versions>("mixed_versions", boolean,
         "whether each client draws the version of each request from all that the broker serves; "
-        "else clients use those of librdkafka").or_else("false").omitted(Omit::default_from_hash),
+        "else clients use those of librdkafka").or_else("false"),
     key<&WorkloadSpec::read_via, &RunConfig::read_via>("read_via", target,
         "the broker that consumers contact first, such as n2"),
     key<&WorkloadSpec::reader_stops_at, &RunConfig::reader_stops_at>("reader_stops_at", integer,

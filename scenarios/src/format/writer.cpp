@@ -1,5 +1,5 @@
 // Writes scenarios and single faults from the tables of keys.
-#include "scenarios/src/format/writer.h"
+#include "scenarios/writer.h"
 
 #include "broker_core/base/hash.h"
 #include "scenarios/src/format/key_tables.h"

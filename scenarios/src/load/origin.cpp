@@ -5,7 +5,7 @@
 #include "scenarios/src/format/findings.h"
 #include "scenarios/src/format/layout.h"
 #include "scenarios/src/format/matrix.h"
-#include "scenarios/src/format/writer.h"
+#include "scenarios/writer.h"
 
 #include <fmt/format.h>
 

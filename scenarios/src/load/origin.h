@@ -1,7 +1,7 @@
 // Origin: every value of a scenario, defaults included, and the file and line that set it.
 #pragma once
 
-#include "scenarios/src/load/parser.h"
+#include "scenarios/parser.h"
 
 #include <string>
 #include <vector>

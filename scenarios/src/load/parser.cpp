@@ -1,5 +1,5 @@
 // Parses a file, or each child of its matrix, and reports each mistake once.
-#include "scenarios/src/load/parser.h"
+#include "scenarios/parser.h"
 
 #include "files/varied_path.h"
 #include "scenarios/src/check/check.h"
@@ -9,7 +9,7 @@
 #include "scenarios/src/format/matrix.h"
 #include "scenarios/src/format/properties.h"
 #include "scenarios/src/format/systems.h"
-#include "scenarios/src/format/writer.h"
+#include "scenarios/writer.h"
 
 #include <fmt/format.h>
 
@@ -65,7 +65,7 @@ std::optional<Scenario> read_children(Findings& findings, const JsonValue& root,
     }
     if (!chosen) {
         findings.error(root.find("matrix")->key_span, "/matrix", "SCN226",
-                       fmt::format("the matrix has no variant {}", quote_json(at.suffix)),
+                       fmt::format("the matrix has no variant {}", json_quoted(at.suffix)),
                        known_children(names));
     }
     return chosen;
@@ -111,9 +111,10 @@ bool has_known_system(Findings& findings, const JsonValue& root) {
     }
     auto const system = find_system(named->value.text);
     if (!system) {
-        findings.error(named->value.span, "/system", "SCN237",
-                       fmt::format("the system {} is not available", quote_json(named->value.text)),
-                       system.error());
+        findings.error(
+            named->value.span, "/system", "SCN237",
+            fmt::format("the system {} is not available", json_quoted(named->value.text)),
+            system.error());
     }
     return system.has_value();
 }

@@ -2,7 +2,7 @@
 #include "scenarios/src/load/scenario_cache.h"
 
 #include "files/varied_path.h"
-#include "scenarios/src/load/parser.h"
+#include "scenarios/parser.h"
 
 #include <utility>
 

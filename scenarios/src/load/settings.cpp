@@ -2,10 +2,10 @@
 #include "scenarios/src/load/settings.h"
 
 #include "broker_core/base/check.h"
+#include "scenarios/parser.h"
 #include "scenarios/src/format/extends.h"
 #include "scenarios/src/format/layout.h"
-#include "scenarios/src/format/writer.h"
-#include "scenarios/src/load/parser.h"
+#include "scenarios/writer.h"
 
 #include <algorithm>
 #include <map>

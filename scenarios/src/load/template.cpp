@@ -2,9 +2,9 @@
 #include "scenarios/src/load/template.h"
 
 #include "broker_core/base/check.h"
+#include "scenarios/parser.h"
 #include "scenarios/src/format/extends.h"
 #include "scenarios/src/format/layout.h"
-#include "scenarios/src/load/parser.h"
 #include "scenarios/src/syntax/diagnostic.h"
 #include "scenarios/src/syntax/json_reader.h"
 
@@ -45,18 +45,18 @@ std::string new_scenario(const NewScenario& what, const Scenario& from) {
     std::string const topic = from.cluster.topics.front().name;
     std::string text = "{\n";
     auto const line = [&text](std::string_view key, const std::string& json) {
-        text += fmt::format("  {}: {},\n", quote_json(key), json);
+        text += fmt::format("  {}: {},\n", json_quoted(key), json);
     };
-    line("$schema", quote_json(what.schema));
+    line("$schema", json_quoted(what.schema));
     line("format", "1");
-    line("name", quote_json(what.name));
+    line("name", json_quoted(what.name));
     // A system may have no leader, and has none of the broker's probes.
     bool const is_broker = from.system == nullptr;
-    line("why", quote_json(fmt::format(
+    line("why", json_quoted(fmt::format(
                     "{} loses power during a sync: no acknowledged message may be lost.",
                     is_broker ? "The leader" : "A node")));
     line("tags", R"(["mine"])");
-    line("extends", quote_json(what.base));
+    line("extends", json_quoted(what.base));
     if (!from.plant.empty()) {
         line("plant", "null");
     }
@@ -72,7 +72,7 @@ std::string new_scenario(const NewScenario& what, const Scenario& from) {
             ? ""
             : R"("swarm": false, "swarm_kinds": null, "swarm_pace": null, "swarm_aimed": null,)",
         sends_for_over_a_second(from.workload) ? "1s" : "0s",
-        quote_json(is_broker ? fmt::format("leader({}/0)", topic) : "n1"));
+        json_quoted(is_broker ? fmt::format("leader({}/0)", topic) : "n1"));
     text +=
         fmt::format(R"("expect": {{"holds": ["no_lost_acks", "recovery_sound", "recovers"], {})"
                     R"("sometimes": ["{}"]}}}})",

@@ -130,9 +130,7 @@ constexpr std::array table = {
             "", ""},
     CodeRow{"SCN216", "in_seeds beside a list of seeds",
             "in_seeds is a share of a number of seeds: use run.seeds.count.", "", ""},
-    CodeRow{"SCN217", "a pinned file that is missing or belongs to another scenario",
-            "Paths are relative to the scenario file. A seed gives the same run only with the same "
-            "scenario.",
+    CodeRow{"SCN217", "a pinned file that is missing", "Paths are relative to the scenario file.",
             "", ""},
     CodeRow{"SCN218", "an unknown knob, or a value outside its range",
             "`brokersim scenario doc tuning` lists the knobs.", "", ""},

@@ -76,27 +76,11 @@ std::string render_json(const std::vector<Diagnostic>& diagnostics) {
             R"({{"v":1,"file":{},"line":{},"column":{},"end_column":{},"pointer":{},"code":{},)"
             R"("severity":"{}","message":{},"help":{},"replacement":{}}})"
             "\n",
-            quote_json(d.file), d.line, d.column, d.end_column, quote_json(d.pointer),
-            quote_json(d.code), d.severity == Severity::error ? "error" : "warning",
-            quote_json(d.message), quote_json(d.help), quote_json(d.replacement));
+            json_quoted(d.file), d.line, d.column, d.end_column, json_quoted(d.pointer),
+            json_quoted(d.code), d.severity == Severity::error ? "error" : "warning",
+            json_quoted(d.message), json_quoted(d.help), json_quoted(d.replacement));
     }
     return text;
-}
-
-std::string quote_json(std::string_view text) {
-    std::string quoted = "\"";
-    for (char const c : text) {
-        auto const byte = static_cast<unsigned char>(c);
-        if (c == '"' || c == '\\') {
-            quoted += '\\';
-            quoted += c;
-        } else if (byte < 0x20U) {
-            quoted += fmt::format("\\u{:04x}", static_cast<unsigned>(byte));
-        } else {
-            quoted += c;
-        }
-    }
-    return quoted + '"';
 }
 
 std::size_t byte_at(const std::string& text, std::uint32_t line, std::uint32_t column) {

@@ -2,6 +2,8 @@
 // tools.
 #pragma once
 
+#include "files/escape.h"
+
 #include <cstdint>
 #include <string>
 #include <string_view>
@@ -49,8 +51,5 @@ std::string render_text(const std::vector<Diagnostic>& diagnostics, std::size_t 
 
 /// For tools: one JSON object per line.
 std::string render_json(const std::vector<Diagnostic>& diagnostics);
-
-/// `text` as a JSON string, quotes included.
-std::string quote_json(std::string_view text);
 
 }  // namespace brokersim

@@ -146,30 +146,13 @@ public:
         return true;
     }
 
-    bool parse_error(std::size_t, const std::string& last_token,
+    bool parse_error(std::size_t read, const std::string& /*token*/,
                      const nlohmann::detail::exception& error) {
-        std::string_view const what = error.what();
-        std::size_t const end = std::min(count_, text_.size());
-        std::size_t const at = end == 0 ? 0 : end - 1;
+        JsonMistake const wrong = explain_json(text_, read, error.what());
+        bool const is_value = wrong.message.contains("UTF-8") || wrong.message.contains("overflow");
+        document.errors.push_back({positions_.span(wrong.at, wrong.at + 1),
+                                   is_value ? "SCN004" : "SCN001", wrong.message, ""});
         failed_ = true;
-        if (what.find("number overflow") != std::string_view::npos) {
-            std::size_t const begin = end - std::min({end, last_token.size(), std::size_t{1}});
-            document.errors.push_back(
-                {positions_.span(begin, begin + 1), "SCN004", "the number is too large", ""});
-            return false;
-        }
-        bool const coded = what.find("UTF-8") != std::string_view::npos;
-        JsonMistake const first = explain_json(text_, at, what);
-        add_mistake(first, coded ? "SCN004" : "SCN001");
-        if (first.at < text_.size() && (static_cast<unsigned char>(text_[first.at]) & 0x80U) != 0) {
-            // Typographic quotes and the like seldom come alone: reporting all of them lets `--fix`
-            // replace them at once.
-            for (const JsonMistake& other : foreign_characters(text_)) {
-                if (other.at > first.at && document.errors.size() < mistakes_max) {
-                    add_mistake(other, "SCN001");
-                }
-            }
-        }
         return false;
     }
 
@@ -190,14 +173,6 @@ public:
     }
 
 private:
-    static constexpr std::size_t mistakes_max = 200;
-
-    void add_mistake(const JsonMistake& mistake, std::string code) {
-        document.errors.push_back({positions_.span(mistake.at, mistake.at + mistake.size),
-                                   std::move(code), mistake.message, mistake.help,
-                                   mistake.replacement});
-    }
-
     JsonValue leaf(JsonValue::Kind kind, std::size_t begin) {
         JsonValue made;
         made.kind = kind;
@@ -278,9 +253,9 @@ private:
             return true;
         }
         if (open_.back().taken(key_)) {
-            document.errors.push_back({key_span_, "SCN002",
-                                       "key " + quote_json(key_) + " is a duplicate in this object",
-                                       "remove one of them"});
+            document.errors.push_back(
+                {key_span_, "SCN002", "key " + json_quoted(key_) + " is a duplicate in this object",
+                 "remove one of them"});
             return true;
         }
         parent.members.push_back({std::move(key_), key_span_, std::move(value)});

@@ -65,7 +65,6 @@ struct JsonError {
     std::string code;  // SCN001, SCN002, SCN004
     std::string message;
     std::string help;
-    std::string replacement = {};  // the right text, if that is certain
 };
 
 struct JsonDocument {

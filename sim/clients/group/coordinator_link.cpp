@@ -62,7 +62,7 @@ void CoordinatorLink::work() {
     }
     is_finding_ = true;
     call_at(cluster_.contact(), protocol::FindCoordinatorRequest{.key = group_},
-            protocol::decode_find_coordinator_response, config_.request_timeout,
+            protocol::decode<protocol::FindCoordinatorResponse>, config_.request_timeout,
             [this](const protocol::FindCoordinatorResponse* response) {
                 is_finding_ = false;
                 find_at_ = now() + backoff();

@@ -205,7 +205,7 @@ void Fetcher::answered(const Request& request, ByteSpan body) {
     }
     is_fetching_[request.broker] = false;
     broker::Result<protocol::FetchResponse> const response =
-        protocol::decode_fetch_response(body, request.tag.version);
+        protocol::decode<protocol::FetchResponse>(body, request.tag.version);
     for_each_part(request.tag, [&](const RequestTag& tag, std::size_t) {
         on_records(tag, part_about(response, topics_, tag.partition));
     });
@@ -235,7 +235,7 @@ void Fetcher::on_reset(const RequestTag& tag, ByteSpan body) {
         return;
     }
     broker::Result<protocol::ListOffsetsResponse> const response =
-        protocol::decode_list_offsets_response(body, tag.version);
+        protocol::decode<protocol::ListOffsetsResponse>(body, tag.version);
     const auto* const part = part_about(response, topics_, tag.partition);
     if (part == nullptr || part->error != KafkaError::none) {
         on_error(tag.partition, part == nullptr ? std::nullopt : std::optional{part->error});

@@ -159,13 +159,14 @@ GroupHistory GroupAdmin::new_process(const Job& job) {
 // Members
 
 void GroupAdmin::list(const Job& job) {
-    call(job, protocol::ListGroupsRequest{}, protocol::decode_list_groups_response, own_error);
+    call(job, protocol::ListGroupsRequest{}, protocol::decode<protocol::ListGroupsResponse>,
+         own_error);
 }
 
 void GroupAdmin::list_at_next_broker() {
     if (std::uint32_t const broker = lists_++ % topics_.brokers(); lister_.reach(broker)) {
         lister_.call_at(broker, protocol::ListGroupsRequest{},
-                        protocol::decode_list_groups_response, config_.request_timeout,
+                        protocol::decode<protocol::ListGroupsResponse>, config_.request_timeout,
                         [](const protocol::ListGroupsResponse* /*response*/) {});
     }
 }
@@ -176,7 +177,7 @@ void GroupAdmin::describe(const Job& job, broker::Random& random) {
         request.groups.push_back(missing_group);
         request.groups.push_back(run_.groups.back().name);
     }
-    call(job, request, protocol::decode_describe_groups_response, first_group_error);
+    call(job, request, protocol::decode<protocol::DescribeGroupsResponse>, first_group_error);
     fetch_offsets(job, random);
 }
 
@@ -192,7 +193,7 @@ void GroupAdmin::remove_member(const Job& job, broker::Random& random) {
         protocol::LeavingMember const former{"stranger", request.members[0].instance};
         (one_in(2, random) ? request.members[0] : request.members.add()) = former;
     }
-    call(job, request, protocol::decode_leave_group_response, own_error);
+    call(job, request, protocol::decode<protocol::LeaveGroupResponse>, own_error);
 }
 
 void GroupAdmin::send_wrong_request(const Job& job, broker::Random& random) {
@@ -208,11 +209,11 @@ void GroupAdmin::send_wrong_request(const Job& job, broker::Random& random) {
     switch (random.below(4)) {
         case 0:
             call(job, protocol::HeartbeatRequest{group, as.generation, as.id, instance},
-                 protocol::decode_heartbeat_response, own_error);
+                 protocol::decode<protocol::HeartbeatResponse>, own_error);
             break;
         case 1:
             call(job, protocol::SyncGroupRequest{group, as.generation, as.id, {}, instance},
-                 protocol::decode_sync_group_response, own_error);
+                 protocol::decode<protocol::SyncGroupResponse>, own_error);
             break;
         case 2: {
             std::uint32_t const first = *partitions_.begin();
@@ -267,7 +268,7 @@ void GroupAdmin::send_wrong_join(const Job& job, broker::Random& random) {
             request.member = "stranger";
             request.instance = job.member.instance;
     }
-    call(job, request, protocol::decode_join_group_response, own_error);
+    call(job, request, protocol::decode<protocol::JoinGroupResponse>, own_error);
 }
 
 // ---------------------------------------------------------------------------------------------
@@ -280,7 +281,7 @@ void GroupAdmin::delete_group(const Job& job, broker::Random& random) {
     }
     GroupHistory history = new_process(job);
     history.delete_group(OpType::invoke);
-    link_.call(request, protocol::decode_delete_groups_response, config_.request_timeout,
+    link_.call(request, protocol::decode<protocol::DeleteGroupsResponse>, config_.request_timeout,
                [this, history, job](const protocol::DeleteGroupsResponse* response) mutable {
                    if (response == nullptr) {
                        history.delete_group(OpType::info);
@@ -304,7 +305,7 @@ void GroupAdmin::fetch_offsets(const Job& job, broker::Random& random,
         add_by_topic(request.topics.emplace(), partitions_, topics_,
                      [](std::uint32_t /*partition*/, std::int32_t index) { return index; });
     }
-    link_.call(request, protocol::decode_offset_fetch_response, config_.request_timeout,
+    link_.call(request, protocol::decode<protocol::OffsetFetchResponse>, config_.request_timeout,
                [this, then = std::move(then)](const protocol::OffsetFetchResponse* response) {
                    if (response == nullptr) {
                        return;
@@ -364,7 +365,7 @@ void GroupAdmin::commit(const Job& job, const PartitionOffsets& offsets, const M
         request.topics[0].partitions.push_back(part);
     }
     history.commit(OpType::invoke, offsets, as.generation);
-    link_.call(request, protocol::decode_offset_commit_response, config_.request_timeout,
+    link_.call(request, protocol::decode<protocol::OffsetCommitResponse>, config_.request_timeout,
                [this, history, job, offsets, generation = as.generation](
                    const protocol::OffsetCommitResponse* response) mutable {
                    std::optional<KafkaError> const error = error_of(response);

@@ -127,7 +127,7 @@ void MemberOffsets::send_commit() {
     is_commit_in_flight_ = true;
     context_.history.commit(OpType::invoke, stored_, request.generation);
     context_.link.call(
-        request, protocol::decode_offset_commit_response, context_.config.session_timeout,
+        request, protocol::decode<protocol::OffsetCommitResponse>, context_.config.session_timeout,
         [this, offsets = stored_,
          generation = request.generation](const protocol::OffsetCommitResponse* response) {
             on_commit(offsets, generation, error_of(response));
@@ -170,7 +170,7 @@ void MemberOffsets::send_fetch() {
                  [](std::uint32_t /*partition*/, std::int32_t index) { return index; });
     is_fetch_in_flight_ = true;
     context_.history.committed(OpType::invoke, {});
-    context_.link.call(request, protocol::decode_offset_fetch_response,
+    context_.link.call(request, protocol::decode<protocol::OffsetFetchResponse>,
                        context_.config.session_timeout,
                        [this](const protocol::OffsetFetchResponse* answer) { on_fetch(answer); });
 }

@@ -129,7 +129,7 @@ void Membership::send_join() {
     step_ = Step::joining;
     context_.history.join(OpType::invoke, -1, name());
     context_.port.happened("member_joining", context_.link.coordinator().value());
-    context_.link.call(request, protocol::decode_join_group_response,
+    context_.link.call(request, protocol::decode<protocol::JoinGroupResponse>,
                        config.max_poll_interval + config.session_timeout,
                        [this, attempt = attempt_](const protocol::JoinGroupResponse* response) {
                            if (attempt == attempt_) {
@@ -187,7 +187,7 @@ void Membership::send_sync() {
         request.assignments.push_back({id, bytes});
     }
     step_ = Step::syncing;
-    context_.link.call(request, protocol::decode_sync_group_response,
+    context_.link.call(request, protocol::decode<protocol::SyncGroupResponse>,
                        context_.config.max_poll_interval + context_.config.session_timeout,
                        [this, attempt = attempt_](const protocol::SyncGroupResponse* response) {
                            if (attempt == attempt_) {
@@ -238,7 +238,7 @@ void Membership::send_heartbeat() {
                                              .instance = context_.instance};
     Time const next = context_.now() + context_.config.heartbeat_every;
     context_.link.call(
-        request, protocol::decode_heartbeat_response, context_.config.session_timeout,
+        request, protocol::decode<protocol::HeartbeatResponse>, context_.config.session_timeout,
         [this, next, attempt = attempt_](const protocol::HeartbeatResponse* response) {
             if (attempt != attempt_) {
                 return;
@@ -269,7 +269,7 @@ void Membership::send_leave() {
     std::string const id = std::exchange(id_, {});
     protocol::LeaveGroupRequest const request{
         .group = context_.group.name, .member = id, .members = {{.id = id}}};
-    context_.link.call(request, protocol::decode_leave_group_response,
+    context_.link.call(request, protocol::decode<protocol::LeaveGroupResponse>,
                        context_.config.session_timeout,
                        [this](const protocol::LeaveGroupResponse* /*neither client retries*/) {
                            step_ = Step::none;

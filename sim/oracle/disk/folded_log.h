@@ -18,7 +18,7 @@ using broker::LogIndex;
 using broker::Term;
 
 /// Hash of (index, term, kind, payload) of an entry, folded into that of the entry before.
-/// payload_hash: its content_hash().
+/// payload_hash: its broker::hash_bytes().
 inline std::uint64_t chain_next(std::uint64_t previous, LogIndex index, Term term, bool control,
                                 std::uint64_t payload_hash) {
     std::uint64_t state = broker::fold64(previous, index.value());

@@ -19,7 +19,7 @@ std::uint32_t header_checksum(broker::ByteSpan frame, broker::SegmentId segment,
     broker::ByteWriter writer{covered};
     writer.le(segment.value(), offset);
     writer.bytes(frame.subspan(crc_bytes, sizeof covered - place_bytes));
-    return broker::crc32c_of_array(covered);
+    return broker::crc32c(covered);
 }
 
 }  // namespace

@@ -2,7 +2,7 @@
 #include "sim/oracle/disk/segment.h"
 
 #include "broker_core/base/check.h"
-#include "sim/engine/content_hash.h"
+#include "broker_core/base/hash.h"
 #include "sim/oracle/disk/intact_bytes.h"
 #include "sim/oracle/search_from_end.h"
 
@@ -28,16 +28,17 @@ auto first_from(Frames& frames, std::uint64_t offset) {
 Frame frame_of(const wal::FrameHeader& header, ByteSpan bytes, std::uint64_t offset, bool durable) {
     std::uint64_t const end = wal::frame_end(offset, header);
     CHECK(end <= UINT32_MAX);  // a segment has at most 1 GiB and one group
-    return {.offset = static_cast<std::uint32_t>(offset),
-            .end = static_cast<std::uint32_t>(end),
-            .index = header.index,
-            .term = header.term,
-            .frontier = header.frontier,
-            .payload_hash = content_hash(bytes.subspan(wal::frame_header_bytes, header.length)),
-            .header_crc = header.header_crc,
-            .truncate = (header.flags & wal::frame_truncate) != 0,
-            .control = (header.flags & wal::frame_control) != 0,
-            .durable = durable};
+    return {
+        .offset = static_cast<std::uint32_t>(offset),
+        .end = static_cast<std::uint32_t>(end),
+        .index = header.index,
+        .term = header.term,
+        .frontier = header.frontier,
+        .payload_hash = broker::hash_bytes(bytes.subspan(wal::frame_header_bytes, header.length)),
+        .header_crc = header.header_crc,
+        .truncate = (header.flags & wal::frame_truncate) != 0,
+        .control = (header.flags & wal::frame_control) != 0,
+        .durable = durable};
 }
 
 }  // namespace

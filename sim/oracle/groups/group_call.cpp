@@ -37,12 +37,15 @@ GroupCall::GroupCall(std::uint32_t receiver, const broker::RequestReceived& rece
     broker::Result<protocol::RequestFrame> const frame = protocol::decode_request_frame(payload);
     CHECK(frame.has_value());
     header = frame->header;
-    request = decode(*frame, protocol::decode_find_coordinator_request,
-                     protocol::decode_join_group_request, protocol::decode_sync_group_request,
-                     protocol::decode_heartbeat_request, protocol::decode_leave_group_request,
-                     protocol::decode_offset_commit_request, protocol::decode_offset_fetch_request,
-                     protocol::decode_list_groups_request, protocol::decode_describe_groups_request,
-                     protocol::decode_delete_groups_request);
+    request = decode(
+        *frame, protocol::decode<protocol::FindCoordinatorRequest>,
+        protocol::decode<protocol::JoinGroupRequest>, protocol::decode<protocol::SyncGroupRequest>,
+        protocol::decode<protocol::HeartbeatRequest>, protocol::decode<protocol::LeaveGroupRequest>,
+        protocol::decode<protocol::OffsetCommitRequest>,
+        protocol::decode<protocol::OffsetFetchRequest>,
+        protocol::decode<protocol::ListGroupsRequest>,
+        protocol::decode<protocol::DescribeGroupsRequest>,
+        protocol::decode<protocol::DeleteGroupsRequest>);
 }
 
 std::string_view GroupCall::group() const {

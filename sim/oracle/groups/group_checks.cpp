@@ -282,12 +282,12 @@ std::string GroupChecks::check_answer(const GroupCall& call, ByteSpan body) {
         }
     };
     auto const compare = [&](const auto& answer) { report(call, wrong_in(call, answer)); };
-    on(protocol::decode_heartbeat_response, compare);
-    on(protocol::decode_list_groups_response, compare);
-    on(protocol::decode_describe_groups_response, compare);
-    on(protocol::decode_join_group_response,
+    on(protocol::decode<protocol::HeartbeatResponse>, compare);
+    on(protocol::decode<protocol::ListGroupsResponse>, compare);
+    on(protocol::decode<protocol::DescribeGroupsResponse>, compare);
+    on(protocol::decode<protocol::JoinGroupResponse>,
        [&](const auto& answer) { member = check_join(call, answer); });
-    on(protocol::decode_sync_group_response, [&](const auto& answer) {
+    on(protocol::decode<protocol::SyncGroupResponse>, [&](const auto& answer) {
         if (counts && answer.error == KafkaError::none) {
             generations_.on_synced(call, answer.assignment);
             resumed_.on_told(call, call.member(),
@@ -295,17 +295,17 @@ std::string GroupChecks::check_answer(const GroupCall& call, ByteSpan body) {
         }
         compare(answer);
     });
-    on(protocol::decode_leave_group_response,
+    on(protocol::decode<protocol::LeaveGroupResponse>,
        [&](const auto& answer) { check_leave(call, answer); });
-    on(protocol::decode_offset_commit_response,
+    on(protocol::decode<protocol::OffsetCommitResponse>,
        [&](const auto& answer) { check_commit(call, answer); });
-    on(protocol::decode_offset_fetch_response, [&](const auto& answer) {
+    on(protocol::decode<protocol::OffsetFetchResponse>, [&](const auto& answer) {
         if (counts && error_of(answer) == KafkaError::none) {
             commits_.on_fetched(call, answer, ++clock_);
         }
         compare(answer);
     });
-    on(protocol::decode_delete_groups_response,
+    on(protocol::decode<protocol::DeleteGroupsResponse>,
        [&](const auto& answer) { check_deletion(call, answer); });
     return member;  // a wrong FindCoordinator answer keeps a group from making progress (G4)
 }

@@ -2,12 +2,12 @@
 // G3, G5 and G6 to them. Times are those of the node's monotonic clock.
 #pragma once
 
-#include "sim/engine/trace.h"
 #include "sim/oracle/groups/commit_ledger.h"
 #include "sim/oracle/groups/expiry_rules.h"
 #include "sim/oracle/groups/generation_rules.h"
 #include "sim/oracle/groups/rebalance_rules.h"
 #include "sim/oracle/groups/resumed_groups.h"
+#include "sim/trace.h"
 
 #include <cstdint>
 #include <map>

@@ -1,7 +1,7 @@
 // Searches in a log, and the chains of its entries.
 #include "sim/oracle/model/info_log.h"
 
-#include "sim/engine/content_hash.h"
+#include "broker_core/base/hash.h"
 #include "sim/oracle/search_from_end.h"
 
 namespace brokersim {
@@ -64,8 +64,8 @@ void InfoLog::append(const broker::raft::Entry& entry, const Link* on_disk) {
     EntryInfo info = read_entry(last(), entry.control, entry.payload);
     info.term = entry.term;
     if (entry.shed_bytes == 0) {
-        info.chain =
-            chain_next(last().chain, index, entry.term, entry.control, content_hash(entry.payload));
+        info.chain = chain_next(last().chain, index, entry.term, entry.control,
+                                broker::hash_bytes(entry.payload));
     } else if (on_disk != nullptr && on_disk->term == entry.term) {
         info.chain = on_disk->chain;
     }

@@ -159,11 +159,12 @@ std::vector<Exchange> exchanges_of(const Evidence& evidence, const WrongAnswer& 
         });
     };
     if (tag.kind == RequestKind::fetch) {
-        add_parts(protocol::decode_fetch_response(body, tag.version), &fetch_exchange);
+        add_parts(protocol::decode<protocol::FetchResponse>(body, tag.version), &fetch_exchange);
     } else if (tag.kind == RequestKind::list_offsets) {
-        add_parts(protocol::decode_list_offsets_response(body, tag.version), &lookup_exchange);
+        add_parts(protocol::decode<protocol::ListOffsetsResponse>(body, tag.version),
+                  &lookup_exchange);
     } else if (tag.kind == RequestKind::metadata) {
-        auto const response = protocol::decode_metadata_response(body, tag.version);
+        auto const response = protocol::decode<protocol::MetadataResponse>(body, tag.version);
         for (const broker::PartitionInfo& info : evidence.topics.partitions()) {
             if (const auto* const part = part_about(response, evidence.topics, info.id.value())) {
                 exchanges.push_back(metadata_exchange(evidence, wrong, info.id, *part));

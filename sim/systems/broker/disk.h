@@ -5,7 +5,7 @@
 // change a name, and reads, then block the process; the others run side by side.
 #pragma once
 
-#include "sim/contract/disk_queue.h"
+#include "broker_core/env/disk_queue.h"
 #include "sim/systems/system.h"
 
 #include <deque>

@@ -1,6 +1,7 @@
 // One process: turns the calls of the simulator into events of the server, and its effects back.
 #include "sim/systems/broker/plain_broker.h"
 
+#include "broker_core/protocol/frame.h"
 #include "broker_core/server/server.h"
 #include "sim/systems/broker/disk.h"
 #include "sim/systems/broker/facts.h"

@@ -210,7 +210,7 @@ ClusterBench::Answer ClusterBench::take_produced(std::uint32_t number) {
     REQUIRE_FALSE(sent.frame.empty());
     auto const frame = protocol::decode_response_frame(ByteSpan{sent.frame}.subspan(4));
     REQUIRE(frame.has_value());
-    auto const response = protocol::decode_produce_response(frame->body, 7);
+    auto const response = protocol::decode<protocol::ProduceResponse>(frame->body, 7);
     REQUIRE(response.has_value());
     REQUIRE(response->topics.size() == 1);
     protocol::ProducePartitionResponse const& part = response->topics[0].partitions[0];
@@ -223,7 +223,7 @@ ClusterBench::Fetched ClusterBench::take_fetched(std::uint32_t number) {
     REQUIRE_FALSE(sent.frame.empty());
     auto const frame = protocol::decode_response_frame(ByteSpan{sent.frame}.subspan(4));
     REQUIRE(frame.has_value());
-    auto const response = protocol::decode_fetch_response(frame->body, 11);
+    auto const response = protocol::decode<protocol::FetchResponse>(frame->body, 11);
     REQUIRE(response.has_value());
     REQUIRE(response->topics.size() == 1);
     protocol::FetchPartitionResponse const& part = response->topics[0].partitions[0];

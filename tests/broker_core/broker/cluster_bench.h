@@ -9,6 +9,7 @@
 #include "broker_core/partition/record_batch.h"
 #include "broker_core/protocol/api_versions.h"
 #include "broker_core/protocol/fetch.h"
+#include "broker_core/protocol/frame.h"
 #include "broker_core/protocol/init_producer_id.h"
 #include "broker_core/protocol/list_offsets.h"
 #include "broker_core/protocol/metadata.h"

@@ -50,7 +50,7 @@ void ask_time(ClusterBench& bench, std::int64_t timestamp_ms) {
 protocol::ListOffsetsPartitionResponse take_time(ClusterBench& bench) {
     test::Sent const sent = bench.take();
     auto const frame = protocol::decode_response_frame(ByteSpan{sent.frame}.subspan(4));
-    return protocol::decode_list_offsets_response(frame->body, 2)->topics[0].partitions[0];
+    return protocol::decode<protocol::ListOffsetsResponse>(frame->body, 2)->topics[0].partitions[0];
 }
 
 }  // namespace
@@ -271,7 +271,7 @@ TEST_CASE("fetch from disk: the look-ups of one request open at most 64 MiB", "[
 
     test::Sent const sent = bench.take();
     auto const frame = protocol::decode_response_frame(ByteSpan{sent.frame}.subspan(4));
-    auto const response = protocol::decode_list_offsets_response(frame->body, 2);
+    auto const response = protocol::decode<protocol::ListOffsetsResponse>(frame->body, 2);
     CHECK(response->topics[0].partitions[127].offset == Offset{11});
     CHECK(response->topics[0].partitions[128].offset == Offset{10});  // the batch's first record
 }

@@ -43,7 +43,9 @@ void ask_offset(ClusterBench& bench, std::int64_t timestamp, std::string_view na
 
 protocol::ListOffsetsPartitionResponse answered_offset(ClusterBench& bench) {
     test::Sent const sent = bench.take();
-    return decoded(sent, 2, protocol::decode_list_offsets_response).topics[0].partitions[0];
+    return decoded(sent, 2, protocol::decode<protocol::ListOffsetsResponse>)
+        .topics[0]
+        .partitions[0];
 }
 
 protocol::ListOffsetsPartitionResponse list_offsets(ClusterBench& bench, std::int64_t timestamp,
@@ -55,7 +57,7 @@ protocol::ListOffsetsPartitionResponse list_offsets(ClusterBench& bench, std::in
 ProducerId new_producer(ClusterBench& bench) {
     bench.request(1, 1, protocol::InitProducerIdRequest{}, 1);
     test::Sent const sent = bench.take();
-    auto const response = decoded(sent, 1, protocol::decode_init_producer_id_response);
+    auto const response = decoded(sent, 1, protocol::decode<protocol::InitProducerIdResponse>);
     CHECK(response.error == KafkaError::none);
     return response.producer_id;
 }
@@ -229,7 +231,7 @@ TEST_CASE("fetch: the limit of the request is shared by its partitions", "[broke
     bench.request(1, 1, message, 11);
 
     test::Sent const sent = bench.take();
-    auto const response = decoded(sent, 11, protocol::decode_fetch_response);
+    auto const response = decoded(sent, 11, protocol::decode<protocol::FetchResponse>);
     CHECK(response.topics[0].partitions[0].records.size() == batch_of(3).size());
     CHECK(response.topics[0].partitions[1].records.empty());
 }
@@ -325,11 +327,11 @@ TEST_CASE("metadata: brokers, partitions, and the leader if it is known", "[brok
     };
 
     test::Sent const early = ask(1);
-    auto const before = decoded(early, 4, protocol::decode_metadata_response);
+    auto const before = decoded(early, 4, protocol::decode<protocol::MetadataResponse>);
     bench.elect(2);
     bench.settle();
     test::Sent const late = ask(1);
-    auto const after = decoded(late, 4, protocol::decode_metadata_response);
+    auto const after = decoded(late, 4, protocol::decode<protocol::MetadataResponse>);
 
     REQUIRE(before.topics.size() == 1);
     CHECK(before.topics[0].partitions[0].error == KafkaError::leader_not_available);
@@ -349,7 +351,7 @@ TEST_CASE("metadata: an unknown topic gets an error, and only requested topics a
     bench.request(1, 1, message, 4);
 
     test::Sent const sent = bench.take();
-    auto const response = decoded(sent, 4, protocol::decode_metadata_response);
+    auto const response = decoded(sent, 4, protocol::decode<protocol::MetadataResponse>);
     REQUIRE(response.topics.size() == 1);
     CHECK(response.topics[0].error == KafkaError::unknown_topic_or_partition);
 }
@@ -366,9 +368,9 @@ TEST_CASE("api versions: the whole table, and how to retry after an unknown vers
     bench.step(1, RequestReceived{ConnectionId{1}, ByteSpan{frame}.subspan(4)});
     test::Sent const unknown = bench.take();
 
-    CHECK(decoded(known, 0, protocol::decode_api_versions_response).api_keys.size() ==
+    CHECK(decoded(known, 0, protocol::decode<protocol::ApiVersionsResponse>).api_keys.size() ==
           protocol::offered_apis.size());
-    auto const answer = decoded(unknown, 0, protocol::decode_api_versions_response);
+    auto const answer = decoded(unknown, 0, protocol::decode<protocol::ApiVersionsResponse>);
     CHECK(answer.error == KafkaError::unsupported_version);
     CHECK(answer.api_keys.size() == 1);
 }
@@ -394,7 +396,7 @@ TEST_CASE("init producer id: a broker that starts or stops asks the client to wa
     auto const ask = [&] {
         bench.request(1, 1, protocol::InitProducerIdRequest{}, 1);
         test::Sent const sent = bench.take();
-        return decoded(sent, 1, protocol::decode_init_producer_id_response).error;
+        return decoded(sent, 1, protocol::decode<protocol::InitProducerIdResponse>).error;
     };
     REQUIRE(ask() == KafkaError::none);
 
@@ -413,7 +415,8 @@ TEST_CASE("init producer id: a broker without partitions gives ids, too", "[brok
     bench.request(2, 1, protocol::InitProducerIdRequest{}, 1);
 
     test::Sent const sent = bench.take(2);
-    CHECK(decoded(sent, 1, protocol::decode_init_producer_id_response).error == KafkaError::none);
+    CHECK(decoded(sent, 1, protocol::decode<protocol::InitProducerIdResponse>).error ==
+          KafkaError::none);
 }
 
 TEST_CASE("metadata: in version 0 an empty list asks for every topic", "[broker]") {
@@ -423,7 +426,7 @@ TEST_CASE("metadata: in version 0 an empty list asks for every topic", "[broker]
         message.topics.emplace();
         bench.request(1, 1, message, version);
         test::Sent const sent = bench.take();
-        return decoded(sent, version, protocol::decode_metadata_response).topics.size();
+        return decoded(sent, version, protocol::decode<protocol::MetadataResponse>).topics.size();
     };
 
     CHECK(topics(0) == 1);
@@ -486,7 +489,9 @@ TEST_CASE("offsets: version 4 names the epoch of an offset, and fences other epo
         bench.request(2, 1, message, 4);
         bench.settle();
         test::Sent const sent = bench.take(2);
-        return decoded(sent, 4, protocol::decode_list_offsets_response).topics[0].partitions[0];
+        return decoded(sent, 4, protocol::decode<protocol::ListOffsetsResponse>)
+            .topics[0]
+            .partitions[0];
     };
 
     CHECK(ask(protocol::timestamp_earliest).leader_epoch == 1);

@@ -16,7 +16,7 @@ struct MemberBench : test::GroupBench {
         join.protocols.push_back({"range", as_bytes("m")});
         request(1, 1, join, 3);
         pass(1_s);
-        joined = take_response(1, 3, protocol::decode_join_group_response);
+        joined = take_response(1, 3, protocol::decode<protocol::JoinGroupResponse>);
         REQUIRE(joined.error == KafkaError::none);
     }
 
@@ -28,22 +28,22 @@ struct MemberBench : test::GroupBench {
     protocol::SyncGroupResponse assign(std::uint32_t number) {
         send_assignment(number);
         settle();
-        return take_response(number, 2, protocol::decode_sync_group_response);
+        return take_response(number, 2, protocol::decode<protocol::SyncGroupResponse>);
     }
     KafkaError heartbeat(std::uint32_t number) {
         protocol::HeartbeatRequest const beat{"g", joined.generation, joined.member};
-        return ask(number, beat, 2, protocol::decode_heartbeat_response).error;
+        return ask(number, beat, 2, protocol::decode<protocol::HeartbeatResponse>).error;
     }
     KafkaError leave(std::uint32_t number) {
         return ask(number, protocol::LeaveGroupRequest{"g", joined.member}, 1,
-                   protocol::decode_leave_group_response)
+                   protocol::decode<protocol::LeaveGroupResponse>)
             .error;
     }
     /// The generation that a new member gets.
     std::int32_t join_anew(std::uint32_t number) {
         request(number, 1, join, 3);
         pass(1_s);
-        joined = take_response(number, 3, protocol::decode_join_group_response);
+        joined = take_response(number, 3, protocol::decode<protocol::JoinGroupResponse>);
         return joined.generation;
     }
     void fail_over() {
@@ -80,7 +80,7 @@ TEST_CASE("generations: the next coordinator resumes a group", "[broker]") {
     CHECK(bench.commit(2, 0) == KafkaError::unknown_member_id);
     CHECK(bench
               .ask(2, protocol::DeleteGroupsRequest{{"g"}}, 1,
-                   protocol::decode_delete_groups_response)
+                   protocol::decode<protocol::DeleteGroupsResponse>)
               .groups[0]
               .error == KafkaError::non_empty_group);
 
@@ -121,7 +121,7 @@ TEST_CASE("generations: no member gets partitions before a quorum has stored the
     bench.pass(5_s);
 
     REQUIRE(bench.answers(1) == 1);
-    CHECK(bench.take_response(1, 2, protocol::decode_sync_group_response).error ==
+    CHECK(bench.take_response(1, 2, protocol::decode<protocol::SyncGroupResponse>).error ==
           KafkaError::not_coordinator);
 }
 
@@ -144,7 +144,7 @@ TEST_CASE("generations: a full disk refuses them, and keeps its reserve", "[brok
     bench.send_assignment(1);
     bench.pass(6_s);
 
-    CHECK(bench.take_response(1, 2, protocol::decode_sync_group_response).error ==
+    CHECK(bench.take_response(1, 2, protocol::decode<protocol::SyncGroupResponse>).error ==
           KafkaError::coordinator_not_available);
     CHECK(bench.leave(1) == KafkaError::coordinator_not_available);
     CHECK(replica.wal().progress().last_index() == last);
@@ -161,7 +161,7 @@ TEST_CASE("generations: LeaveGroup is acknowledged only by a quorum", "[broker]"
 
     bench.pass(5_s);
 
-    CHECK(bench.take_response(1, 3, protocol::decode_leave_group_response).error ==
+    CHECK(bench.take_response(1, 3, protocol::decode<protocol::LeaveGroupResponse>).error ==
           KafkaError::coordinator_not_available);
 }
 
@@ -184,7 +184,7 @@ TEST_CASE("generations: they go on while a group has offsets, until it is delete
     REQUIRE(bench.leave(2) == KafkaError::none);
     REQUIRE(bench
                 .ask(2, protocol::DeleteGroupsRequest{{"g"}}, 1,
-                     protocol::decode_delete_groups_response)
+                     protocol::decode<protocol::DeleteGroupsResponse>)
                 .groups[0]
                 .error == KafkaError::none);
     bench.boot(1);
@@ -199,7 +199,7 @@ TEST_CASE("generations: a group without offsets is forgotten after a while", "[b
     auto const state_at = [&](std::uint32_t number) {
         return bench
             .ask(number, protocol::DescribeGroupsRequest{{"g"}}, 4,
-                 protocol::decode_describe_groups_response)
+                 protocol::decode<protocol::DescribeGroupsResponse>)
             .groups[0]
             .state;
     };
@@ -220,7 +220,7 @@ TEST_CASE("expiry: offsets age only once the last member has gone", "[broker]") 
     protocol::OffsetCommitRequest commit = MemberBench::to_commit(5);
     commit.generation = bench.joined.generation;
     commit.member = bench.joined.member;
-    bench.ask(1, commit, 6, protocol::decode_offset_commit_response);
+    bench.ask(1, commit, 6, protocol::decode<protocol::OffsetCommitResponse>);
     bench.pass(10_s);
     REQUIRE(bench.leave(1) == KafkaError::none);
 
@@ -243,7 +243,7 @@ TEST_CASE("expiry: a commit of version 2 to 4 may name its retention", "[broker]
                                               {"endless", INT64_MAX}}) {
         protocol::OffsetCommitRequest commit = MemberBench::to_commit(5, group);
         commit.retention_ms = retention_ms;
-        bench.ask(1, commit, 2, protocol::decode_offset_commit_response);
+        bench.ask(1, commit, 2, protocol::decode<protocol::OffsetCommitResponse>);
     }
 
     bench.pass(2_s);
@@ -289,7 +289,7 @@ TEST_CASE("generations: a stop tells a consumer that waits to look for the next 
     bench.step(1, StopRequested{});
     bench.settle();
 
-    CHECK(bench.take_response(1, 3, protocol::decode_join_group_response).error ==
+    CHECK(bench.take_response(1, 3, protocol::decode<protocol::JoinGroupResponse>).error ==
           KafkaError::not_coordinator);
     bench.serve_groups(2);
     CHECK(bench.heartbeat(2) == KafkaError::none);

@@ -59,7 +59,7 @@ struct GroupBench : ClusterBench {
         return take_committed(number);
     }
     protocol::KafkaError take_committed(std::uint32_t number) {
-        return take_response(number, 6, protocol::decode_offset_commit_response)
+        return take_response(number, 6, protocol::decode<protocol::OffsetCommitResponse>)
             .topics[0]
             .partitions[0]
             .error;
@@ -73,7 +73,7 @@ struct GroupBench : ClusterBench {
         return wanted;
     }
     protocol::FetchedOffset committed(std::uint32_t number, std::string_view group = "g") {
-        return ask(number, to_fetch(group), 5, protocol::decode_offset_fetch_response)
+        return ask(number, to_fetch(group), 5, protocol::decode<protocol::OffsetFetchResponse>)
             .topics[0]
             .partitions[0];
     }

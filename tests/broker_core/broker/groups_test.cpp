@@ -16,7 +16,7 @@ TEST_CASE("groups: any broker names the one that serves them", "[broker]") {
     for (std::uint32_t const number : {1U, 2U, 3U}) {
         protocol::FindCoordinatorResponse const found =
             bench.ask(number, protocol::FindCoordinatorRequest{"g"}, 2,
-                      protocol::decode_find_coordinator_response);
+                      protocol::decode<protocol::FindCoordinatorResponse>);
         CHECK(found.error == KafkaError::none);
         CHECK(found.node_id == 2);
         CHECK(found.host == "n2");
@@ -28,7 +28,7 @@ TEST_CASE("groups: a transactional producer gets an error that ends its attempts
     GroupBench bench;
     auto const found =
         bench.ask(1, protocol::FindCoordinatorRequest{"t", protocol::coordinator_of_transactions},
-                  2, protocol::decode_find_coordinator_response);
+                  2, protocol::decode<protocol::FindCoordinatorResponse>);
     CHECK(found.error == KafkaError::transactional_id_authorization_failed);
     CHECK(found.error_message.value_or("").find("no transactions") != std::string_view::npos);
 }
@@ -56,7 +56,7 @@ TEST_CASE("groups: another broker lists none only while it hears the coordinator
     CHECK(bench.answers(1) == 0);
     bench.pass(is_dead ? 5_s : 100_ms);
 
-    CHECK(bench.take_response(1, 2, protocol::decode_list_groups_response).error ==
+    CHECK(bench.take_response(1, 2, protocol::decode<protocol::ListGroupsResponse>).error ==
           (is_dead ? KafkaError::coordinator_not_available : KafkaError::none));
 }
 
@@ -77,7 +77,7 @@ TEST_CASE("groups: without the topic for their offsets, clients learn why", "[br
     bench.request(1, 1, protocol::FindCoordinatorRequest{"g"}, 1);
     test::Sent const sent = bench.take(1);
     auto const frame = protocol::decode_response_frame(ByteSpan{sent.frame}.subspan(4));
-    auto const found = protocol::decode_find_coordinator_response(frame->body, 1);
+    auto const found = protocol::decode<protocol::FindCoordinatorResponse>(frame->body, 1);
     REQUIRE(found.has_value());
     CHECK(found->error == KafkaError::invalid_request);
     REQUIRE(found->error_message.has_value());
@@ -240,7 +240,7 @@ TEST_CASE("groups: an acknowledged offset is visible without a read of the disk"
     bench.request(1, 1, GroupBench::to_fetch("g"), 5);
     exchange_until_answered();
 
-    CHECK(bench.take_response(1, 5, protocol::decode_offset_fetch_response)
+    CHECK(bench.take_response(1, 5, protocol::decode<protocol::OffsetFetchResponse>)
               .topics[0]
               .partitions[0]
               .offset == Offset{5});
@@ -260,7 +260,7 @@ TEST_CASE("groups: a fetch of offsets right behind a commit reads that commit", 
     bench.settle();
 
     CHECK(bench.take_committed(1) == KafkaError::none);
-    CHECK(bench.take_response(1, 5, protocol::decode_offset_fetch_response)
+    CHECK(bench.take_response(1, 5, protocol::decode<protocol::OffsetFetchResponse>)
               .topics[0]
               .partitions[0]
               .offset == Offset{5});
@@ -278,7 +278,8 @@ TEST_CASE("groups: a broker that leads again gives no member id twice", "[broker
         bench.serve_groups(1);
         bench.request(1, 1, join, 3);
         bench.pass(1_s);
-        auto const joined = bench.take_response(1, 3, protocol::decode_join_group_response);
+        auto const joined =
+            bench.take_response(1, 3, protocol::decode<protocol::JoinGroupResponse>);
         REQUIRE(joined.error == KafkaError::none);
         CHECK(ids.emplace(joined.member).second);
         for (std::uint32_t const number : {1U, 2U, 3U}) {
@@ -332,7 +333,8 @@ TEST_CASE("groups: their topic reports that nothing expires in it", "[broker]") 
     bench.serve_groups(1);
     protocol::DescribeConfigsRequest wanted;
     wanted.resources.push_back({protocol::resource_topic, groups::offsets_topic, std::nullopt});
-    auto const described = bench.ask(1, wanted, 2, protocol::decode_describe_configs_response);
+    auto const described =
+        bench.ask(1, wanted, 2, protocol::decode<protocol::DescribeConfigsResponse>);
     const auto& settings = described.resources[0].settings;
     auto const retention = std::find_if(settings.begin(), settings.end(), [](const auto& each) {
         return each.name == "retention.ms";
@@ -353,19 +355,19 @@ TEST_CASE("groups: administrators list, describe and delete them", "[broker]") {
     GroupBench bench;
     bench.serve_groups(1);
     REQUIRE(bench.commit(1, 5) == KafkaError::none);
-    protocol::ListGroupsResponse const listed =
-        bench.ask(1, protocol::ListGroupsRequest{}, 2, protocol::decode_list_groups_response);
+    protocol::ListGroupsResponse const listed = bench.ask(
+        1, protocol::ListGroupsRequest{}, 2, protocol::decode<protocol::ListGroupsResponse>);
     REQUIRE(listed.groups.size() == 1);
     CHECK(listed.groups[0].group == "g");
     protocol::DescribeGroupsResponse const described =
         bench.ask(1, protocol::DescribeGroupsRequest{{"g", "none"}}, 2,
-                  protocol::decode_describe_groups_response);
+                  protocol::decode<protocol::DescribeGroupsResponse>);
     CHECK(described.groups[0].state == "Empty");
     CHECK(described.groups[0].protocol_type == listed.groups[0].protocol_type);
     CHECK(described.groups[1].state == "Dead");
     protocol::DeleteGroupsRequest const deletion{{"g", "none"}};
     protocol::DeleteGroupsResponse const deleted =
-        bench.ask(1, deletion, 1, protocol::decode_delete_groups_response);
+        bench.ask(1, deletion, 1, protocol::decode<protocol::DeleteGroupsResponse>);
     CHECK(deleted.groups[0].error == KafkaError::none);
     CHECK(deleted.groups[1].error == KafkaError::group_id_not_found);
     CHECK(bench.committed(1).offset == Offset{-1});
@@ -381,11 +383,13 @@ TEST_CASE("groups: a name that a request repeats is answered once", "[broker]") 
     protocol::MetadataRequest metadata;
     metadata.topics = {"orders", "orders"};
 
-    CHECK(bench.ask(1, fetch, 5, protocol::decode_offset_fetch_response)
+    CHECK(bench.ask(1, fetch, 5, protocol::decode<protocol::OffsetFetchResponse>)
               .topics[0]
               .partitions.size() == 1);
-    CHECK(bench.ask(1, describe, 1, protocol::decode_describe_groups_response).groups.size() == 2);
-    CHECK(bench.ask(1, metadata, 4, protocol::decode_metadata_response).topics.size() == 1);
+    CHECK(bench.ask(1, describe, 1, protocol::decode<protocol::DescribeGroupsResponse>)
+              .groups.size() == 2);
+    CHECK(bench.ask(1, metadata, 4, protocol::decode<protocol::MetadataResponse>).topics.size() ==
+          1);
 }
 
 TEST_CASE("groups: a deletion also removes offsets that still wait for the log", "[broker]") {
@@ -396,8 +400,9 @@ TEST_CASE("groups: a deletion also removes offsets that still wait for the log",
     bench.settle();
 
     CHECK(bench.take_committed(1) == KafkaError::none);
-    CHECK(bench.take_response(1, 1, protocol::decode_delete_groups_response).groups[0].error ==
-          KafkaError::none);
+    CHECK(bench.take_response(1, 1, protocol::decode<protocol::DeleteGroupsResponse>)
+              .groups[0]
+              .error == KafkaError::none);
     CHECK(bench.committed(1).offset == Offset{-1});
 }
 
@@ -411,7 +416,7 @@ TEST_CASE("groups: a partition that a commit names many times is stored once", "
     const Replica& replica = *bench.node(1).replica(offsets_partition);
     Offset const before = replica.offsets().log_end();
 
-    bench.ask(1, commit, 6, protocol::decode_offset_commit_response);
+    bench.ask(1, commit, 6, protocol::decode<protocol::OffsetCommitResponse>);
 
     CHECK(replica.offsets().log_end().value() == before.value() + 1);
     CHECK(bench.committed(1).offset == Offset{100});

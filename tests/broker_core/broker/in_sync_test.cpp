@@ -20,7 +20,7 @@ Ids in_sync(ClusterBench& bench, std::uint32_t number) {
     bench.request(number, 1, protocol::MetadataRequest{}, 4);
     test::Sent const sent = bench.take(number);
     auto const frame = protocol::decode_response_frame(ByteSpan{sent.frame}.subspan(4));
-    auto const response = protocol::decode_metadata_response(frame->body, 4);
+    auto const response = protocol::decode<protocol::MetadataResponse>(frame->body, 4);
     REQUIRE(response.has_value());
     const protocol::MetadataPartition& partition = response->topics[0].partitions[0];
     return {partition.isr_nodes.begin(), partition.isr_nodes.end()};

@@ -29,7 +29,7 @@ struct Told {
 Told take_told(ClusterBench& bench, std::uint32_t number) {
     test::Sent const sent = bench.take(number);
     auto const frame = protocol::decode_response_frame(ByteSpan{sent.frame}.subspan(4));
-    auto const response = protocol::decode_metadata_response(frame->body, 4);
+    auto const response = protocol::decode<protocol::MetadataResponse>(frame->body, 4);
     REQUIRE(response.has_value());
     Told told{.controller = response->controller_id};
     for (const protocol::MetadataTopic& topic : response->topics) {

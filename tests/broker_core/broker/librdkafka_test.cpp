@@ -48,8 +48,7 @@ public:
 
     /// Receives requests, lets the node answer, and waits some milliseconds.
     void pump() {
-        constexpr int nobody = -1;
-        network_->wait(Duration{}, nobody);
+        network_->wait(Duration{});
         while (std::optional<Event> const event = network_->next()) {
             if (const auto* const request = std::get_if<RequestReceived>(&*event)) {
                 note(request->frame);

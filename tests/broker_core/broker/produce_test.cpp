@@ -323,7 +323,7 @@ TEST_CASE("produce: requests with an older message format are refused, each part
 
     test::Sent const sent = bench.take();
     auto const frame = protocol::decode_response_frame(ByteSpan{sent.frame}.subspan(4));
-    auto const response = protocol::decode_produce_response(frame->body, version);
+    auto const response = protocol::decode<protocol::ProduceResponse>(frame->body, version);
     REQUIRE(response.has_value());
     REQUIRE(response->topics.size() == 2);
     for (const protocol::ProduceTopicResponse& topic : response->topics) {
@@ -377,7 +377,7 @@ TEST_CASE("produce: one request for several partitions is answered once, part by
     REQUIRE(bench.answers() == 1);
     test::Sent const sent = bench.take();
     auto const frame = protocol::decode_response_frame(ByteSpan{sent.frame}.subspan(4));
-    auto const response = protocol::decode_produce_response(frame->body, 7);
+    auto const response = protocol::decode<protocol::ProduceResponse>(frame->body, 7);
     REQUIRE(response.has_value());
     std::vector<KafkaError> errors;
     for (auto const& topic : response->topics) {

@@ -42,7 +42,7 @@ struct FourBrokers : ClusterBench {
         test::Sent const sent = take(number);
         auto const frame = protocol::decode_response_frame(ByteSpan{sent.frame}.subspan(4));
         auto const response =
-            protocol::decode_alter_reassignments_response(frame->body.subspan(1), 1);
+            protocol::decode<protocol::AlterReassignmentsResponse>(frame->body.subspan(1), 1);
         REQUIRE(response.has_value());
         return response->topics[0].partitions[0].error;
     }
@@ -60,7 +60,7 @@ struct FourBrokers : ClusterBench {
         test::Sent const sent = take(number);
         auto const frame = protocol::decode_response_frame(ByteSpan{sent.frame}.subspan(4));
         auto const response =
-            protocol::decode_list_reassignments_response(frame->body.subspan(1), 0);
+            protocol::decode<protocol::ListReassignmentsResponse>(frame->body.subspan(1), 0);
         REQUIRE(response.has_value());
         std::vector<Ongoing> found;
         for (const auto& of_topic : response->topics) {

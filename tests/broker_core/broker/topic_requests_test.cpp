@@ -48,7 +48,7 @@ TEST_CASE("topic requests: a creation is refused at once, with the reason", "[br
     request.topics.add().name = "new";
     request.topics.add().name = "orders";
 
-    auto const answered = ask(bench, request, 4, protocol::decode_create_topics_response);
+    auto const answered = ask(bench, request, 4, protocol::decode<protocol::CreateTopicsResponse>);
 
     REQUIRE(answered.response.topics.size() == 2);
     CHECK(answered.response.topics[0].error == KafkaError::policy_violation);
@@ -65,27 +65,27 @@ TEST_CASE("topic requests: an illegal name is invalid where Kafka says so", "[br
     protocol::MetadataRequest metadata;
     metadata.topics.emplace().push_back(name);
     metadata.topics->push_back(legal);
-    auto const listed = ask(bench, metadata, 4, protocol::decode_metadata_response);
+    auto const listed = ask(bench, metadata, 4, protocol::decode<protocol::MetadataResponse>);
     CHECK(listed.response.topics[0].error == KafkaError::invalid_topic);
     CHECK(listed.response.topics[1].error == KafkaError::unknown_topic_or_partition);
 
     protocol::CreateTopicsRequest creation;
     creation.topics.add().name = name;
-    CHECK(
-        ask(bench, creation, 4, protocol::decode_create_topics_response).response.topics[0].error ==
-        KafkaError::invalid_topic);
+    CHECK(ask(bench, creation, 4, protocol::decode<protocol::CreateTopicsResponse>)
+              .response.topics[0]
+              .error == KafkaError::invalid_topic);
 
     protocol::DescribeConfigsRequest settings;
     settings.resources.push_back({.type = protocol::resource_topic, .name = name});
-    CHECK(ask(bench, settings, 1, protocol::decode_describe_configs_response)
+    CHECK(ask(bench, settings, 1, protocol::decode<protocol::DescribeConfigsResponse>)
               .response.resources[0]
               .error == KafkaError::invalid_topic);
 
     protocol::DeleteTopicsRequest deletion;
     deletion.names.push_back(name);
-    CHECK(
-        ask(bench, deletion, 3, protocol::decode_delete_topics_response).response.topics[0].error ==
-        KafkaError::unknown_topic_or_partition);
+    CHECK(ask(bench, deletion, 3, protocol::decode<protocol::DeleteTopicsResponse>)
+              .response.topics[0]
+              .error == KafkaError::unknown_topic_or_partition);
 }
 
 TEST_CASE("topic requests: a name that the cluster has is never invalid", "[broker]") {
@@ -101,7 +101,8 @@ TEST_CASE("topic requests: a deletion is refused with a code that the client kno
     request.names.push_back("nothing");
 
     for (std::int16_t const version : {std::int16_t{2}, std::int16_t{3}}) {
-        auto const answered = ask(bench, request, version, protocol::decode_delete_topics_response);
+        auto const answered =
+            ask(bench, request, version, protocol::decode<protocol::DeleteTopicsResponse>);
         CHECK(answered.response.topics[0].error ==
               (version == 2 ? KafkaError::invalid_request : KafkaError::topic_deletion_disabled));
         CHECK(answered.response.topics[1].error == KafkaError::unknown_topic_or_partition);
@@ -115,7 +116,8 @@ TEST_CASE("topic requests: the number of partitions does not change", "[broker]"
     request.topics.push_back({.name = "orders", .count = 1});
     request.topics.push_back({.name = "nothing", .count = 2});
 
-    auto const answered = ask(bench, request, 1, protocol::decode_create_partitions_response);
+    auto const answered =
+        ask(bench, request, 1, protocol::decode<protocol::CreatePartitionsResponse>);
 
     CHECK(answered.response.topics[0].error == KafkaError::policy_violation);
     CHECK(answered.response.topics[1].error == KafkaError::invalid_partitions);
@@ -139,7 +141,8 @@ TEST_CASE("topic requests: settings are those that the broker uses", "[broker]")
     request.resources.push_back({.type = protocol::resource_broker, .name = ""});
     request.resources[1].settings.emplace();  // an empty list asks for all settings
 
-    auto const answered = ask(bench, request, 1, protocol::decode_describe_configs_response);
+    auto const answered =
+        ask(bench, request, 1, protocol::decode<protocol::DescribeConfigsResponse>);
 
     const auto& resources = answered.response.resources;
     REQUIRE(resources.size() == 6);

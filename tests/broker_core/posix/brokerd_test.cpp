@@ -1,6 +1,6 @@
 // brokerd as users run it: processes on this machine, killed and restarted while a librdkafka
 // client uses them. The simulator's judge checks the client's acknowledgements and reads.
-#include "reports/judge/judge.h"
+#include "reports/judge.h"
 #include "tests/support/free_port.h"
 #include "tests/support/rdkafka_client.h"
 

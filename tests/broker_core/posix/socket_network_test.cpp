@@ -15,18 +15,21 @@ namespace broker::posix {
 namespace {
 
 TEST_CASE("socket network: a link whose peer takes no bytes is opened again") {
-    Result<Listener> peer = Listener::bind({"127.0.0.1", 0});
-    REQUIRE((peer && peer->listen()));
+    asio::io_context context;
+    auto peer = bind_port(context, {"127.0.0.1", 0});
+    REQUIRE((peer && listen_on(*peer)));
     auto const network = SocketNetwork::open(
-        BrokerId{1}, {{"127.0.0.1", test::free_port()}, {"127.0.0.1", peer->port()}});
+        BrokerId{1},
+        {{"127.0.0.1", test::free_port()}, {"127.0.0.1", peer->local_endpoint().port()}});
     REQUIRE(network);
 
     std::vector<int> accepted;  // and never read
     auto const until = std::chrono::steady_clock::now() + std::chrono::seconds{60};
     while (accepted.size() < 2 && std::chrono::steady_clock::now() < until) {
         (*network)->send(BrokerId{2}, Bytes(std::size_t{256} << 10U));
-        (*network)->wait(Duration{50'000'000}, -1);
-        if (int const connection = peer->accept(); connection >= 0) {
+        (*network)->wait(Duration{50'000'000});
+        if (int const connection = ::accept(peer->native_handle(), nullptr, nullptr);
+            connection >= 0) {
             accepted.push_back(connection);
         }
     }
@@ -49,8 +52,8 @@ TEST_CASE("socket network: one turn reads more than one chunk of a peer") {
         for (int i = 0; i < 256; ++i) {
             (*sender)->send(BrokerId{2}, Bytes(1024));
         }
-        (*sender)->wait(10_ms, -1);
-        (*receiver)->wait(10_ms, -1);
+        (*sender)->wait(10_ms);
+        (*receiver)->wait(10_ms);
         turn_bytes = 0;
         while (std::optional<Event> const event = (*receiver)->next()) {
             turn_bytes += std::get<DatagramReceived>(*event).bytes.size();
@@ -89,7 +92,7 @@ public:
     [[nodiscard]] Event next_event() const {
         std::optional<Event> event;
         for (int turn = 0; turn < 100 && !event; ++turn) {
-            network->wait(100_ms, -1);
+            network->wait(100_ms);
             event = network->next();
         }
         REQUIRE(event);
@@ -100,7 +103,7 @@ public:
         auto shortest = std::chrono::nanoseconds::max();
         for (int turn = 0; turn < turns; ++turn) {
             auto const begin = std::chrono::steady_clock::now();
-            network->wait(patience, -1);
+            network->wait(patience);
             shortest = std::min(shortest, std::chrono::steady_clock::now() - begin);
         }
         return shortest.count();
@@ -131,6 +134,7 @@ TEST_CASE("socket network: the reset of a paused connection waits until it is re
     ::setsockopt(served.clients[0], SOL_SOCKET, SO_LINGER, &reset, sizeof reset);
     ::close(std::exchange(served.clients[0], -1));
 
+    served.network->wait(20_ms);  // the reset may end one wait, but no more
     CHECK(served.shortest_turn_ns(3, 20_ms) >= 20'000'000);
     served.network->read(id, Network::Reading::yes);
     CHECK(std::get<ConnectionClosed>(served.next_event()).connection == id);
@@ -147,7 +151,7 @@ TEST_CASE("socket network: a slow client gets a large response whole, and then t
     ssize_t total = 0;
     ssize_t got = -1;
     for (int turn = 0; turn < 20'000 && got != 0; ++turn) {
-        served.network->wait(1_ms, -1);
+        served.network->wait(1_ms);
         got = ::recv(served.clients[0], buffer.data(), buffer.size(), MSG_DONTWAIT);
         total += std::max<ssize_t>(got, 0);
     }

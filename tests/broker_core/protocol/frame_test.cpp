@@ -220,7 +220,7 @@ TEST_CASE("protocol: unknown tagged fields are skipped", "[protocol]") {
     // name "a", version "b", one tag 5 with two bytes.
     Bytes const body = from_hex("02 61 02 62 01 05 02 ffff");
 
-    Result<ApiVersionsRequest> const request = decode_api_versions_request(body, 3);
+    Result<ApiVersionsRequest> const request = decode<ApiVersionsRequest>(body, 3);
 
     REQUIRE(request.has_value());
     CHECK(request->client_software_name == "a");

@@ -37,16 +37,16 @@ void check(ByteSpan payload, std::set<ApiKey>& seen) {
     seen.insert(key);
     switch (key) {
         case ApiKey::api_versions: {
-            auto const request = decode_api_versions_request(frame->body, version);
+            auto const request = decode<ApiVersionsRequest>(frame->body, version);
             same_again(*frame, payload, request);
             CHECK(request->client_software_name == "librdkafka");
             break;
         }
         case ApiKey::metadata:
-            same_again(*frame, payload, decode_metadata_request(frame->body, version));
+            same_again(*frame, payload, decode<MetadataRequest>(frame->body, version));
             break;
         case ApiKey::produce: {
-            auto const request = decode_produce_request(frame->body, version);
+            auto const request = decode<ProduceRequest>(frame->body, version);
             same_again(*frame, payload, request);
             ByteSpan const records = request->topics[0].partitions[0].records;
             auto const batch = partition::validate_produced(records, 1 << 20);
@@ -56,13 +56,13 @@ void check(ByteSpan payload, std::set<ApiKey>& seen) {
             break;
         }
         case ApiKey::fetch:
-            same_again(*frame, payload, decode_fetch_request(frame->body, version));
+            same_again(*frame, payload, decode<FetchRequest>(frame->body, version));
             break;
         case ApiKey::list_offsets:
-            same_again(*frame, payload, decode_list_offsets_request(frame->body, version));
+            same_again(*frame, payload, decode<ListOffsetsRequest>(frame->body, version));
             break;
         case ApiKey::init_producer_id:
-            same_again(*frame, payload, decode_init_producer_id_request(frame->body, version));
+            same_again(*frame, payload, decode<InitProducerIdRequest>(frame->body, version));
             break;
         case ApiKey::create_topics:
         case ApiKey::delete_topics:

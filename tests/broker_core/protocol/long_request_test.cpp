@@ -64,7 +64,7 @@ TEST_CASE("long request: batches without room are left out, the others stay", "[
     Result<RequestFrame> const shortened = decode_request_frame(payload);
     REQUIRE(shortened.has_value());
     CHECK(shortened->header.correlation_id == 7);
-    Result<ProduceRequest> const left = decode_produce_request(shortened->body, version);
+    Result<ProduceRequest> const left = decode<ProduceRequest>(shortened->body, version);
     REQUIRE(left.has_value());
     REQUIRE(left->topics.size() == 2);
     CHECK(left->topics[0].partitions[0] == request.topics[0].partitions[0]);
@@ -92,7 +92,7 @@ TEST_CASE("long request: a batch may come again only if others took its room", "
     Bytes const payload = received(*begun, frame, 100);
 
     Result<ProduceRequest> const left =
-        decode_produce_request(decode_request_frame(payload).value().body, 7);
+        decode<ProduceRequest>(decode_request_frame(payload).value().body, 7);
     REQUIRE(left.has_value());
     const auto& partitions = left->topics[0].partitions;
     CHECK_FALSE(is_crowded_out(partitions[0].records, limit_bytes));
@@ -165,8 +165,8 @@ TEST_CASE("long request: any other request is malformed, and stays within the ro
     CHECK(payload.size() <= room_bytes);
     Result<RequestFrame> const shortened = decode_request_frame(payload);
     bool const readable =
-        shortened && (decode_produce_request(shortened->body, shortened->header.api_version) ||
-                      decode_metadata_request(shortened->body, shortened->header.api_version));
+        shortened && (decode<ProduceRequest>(shortened->body, shortened->header.api_version) ||
+                      decode<MetadataRequest>(shortened->body, shortened->header.api_version));
     CHECK_FALSE(readable);
 }
 

@@ -110,63 +110,63 @@ void must_hold(Decode<Message> decode) {
 }  // namespace
 
 TEST_CASE("protocol: Produce at every version", "[protocol]") {
-    must_hold<ProduceRequest>(decode_produce_request);
-    must_hold<ProduceResponse>(decode_produce_response);
+    must_hold<ProduceRequest>(decode<ProduceRequest>);
+    must_hold<ProduceResponse>(decode<ProduceResponse>);
 }
 
 TEST_CASE("protocol: Fetch at every version", "[protocol]") {
-    must_hold<FetchRequest>(decode_fetch_request);
-    must_hold<FetchResponse>(decode_fetch_response);
+    must_hold<FetchRequest>(decode<FetchRequest>);
+    must_hold<FetchResponse>(decode<FetchResponse>);
 }
 
 TEST_CASE("protocol: ListOffsets at every version", "[protocol]") {
-    must_hold<ListOffsetsRequest>(decode_list_offsets_request);
-    must_hold<ListOffsetsResponse>(decode_list_offsets_response);
+    must_hold<ListOffsetsRequest>(decode<ListOffsetsRequest>);
+    must_hold<ListOffsetsResponse>(decode<ListOffsetsResponse>);
 }
 
 TEST_CASE("protocol: Metadata at every version", "[protocol]") {
-    must_hold<MetadataRequest>(decode_metadata_request);
-    must_hold<MetadataResponse>(decode_metadata_response);
+    must_hold<MetadataRequest>(decode<MetadataRequest>);
+    must_hold<MetadataResponse>(decode<MetadataResponse>);
 }
 
 TEST_CASE("protocol: ApiVersions at every version", "[protocol]") {
-    must_hold<ApiVersionsRequest>(decode_api_versions_request);
-    must_hold<ApiVersionsResponse>(decode_api_versions_response);
+    must_hold<ApiVersionsRequest>(decode<ApiVersionsRequest>);
+    must_hold<ApiVersionsResponse>(decode<ApiVersionsResponse>);
 }
 
 TEST_CASE("protocol: InitProducerId at every version", "[protocol]") {
-    must_hold<InitProducerIdRequest>(decode_init_producer_id_request);
-    must_hold<InitProducerIdResponse>(decode_init_producer_id_response);
+    must_hold<InitProducerIdRequest>(decode<InitProducerIdRequest>);
+    must_hold<InitProducerIdResponse>(decode<InitProducerIdResponse>);
 }
 
 TEST_CASE("protocol: CreateTopics at every version", "[protocol]") {
-    must_hold<CreateTopicsRequest>(decode_create_topics_request);
-    must_hold<CreateTopicsResponse>(decode_create_topics_response);
+    must_hold<CreateTopicsRequest>(decode<CreateTopicsRequest>);
+    must_hold<CreateTopicsResponse>(decode<CreateTopicsResponse>);
 }
 
 TEST_CASE("protocol: DeleteTopics at every version", "[protocol]") {
-    must_hold<DeleteTopicsRequest>(decode_delete_topics_request);
-    must_hold<DeleteTopicsResponse>(decode_delete_topics_response);
+    must_hold<DeleteTopicsRequest>(decode<DeleteTopicsRequest>);
+    must_hold<DeleteTopicsResponse>(decode<DeleteTopicsResponse>);
 }
 
 TEST_CASE("protocol: CreatePartitions at every version", "[protocol]") {
-    must_hold<CreatePartitionsRequest>(decode_create_partitions_request);
-    must_hold<CreatePartitionsResponse>(decode_create_partitions_response);
+    must_hold<CreatePartitionsRequest>(decode<CreatePartitionsRequest>);
+    must_hold<CreatePartitionsResponse>(decode<CreatePartitionsResponse>);
 }
 
 TEST_CASE("protocol: DescribeConfigs at every version", "[protocol]") {
-    must_hold<DescribeConfigsRequest>(decode_describe_configs_request);
-    must_hold<DescribeConfigsResponse>(decode_describe_configs_response);
+    must_hold<DescribeConfigsRequest>(decode<DescribeConfigsRequest>);
+    must_hold<DescribeConfigsResponse>(decode<DescribeConfigsResponse>);
 }
 
 TEST_CASE("protocol: AlterPartitionReassignments at every version", "[protocol]") {
-    must_hold<AlterReassignmentsRequest>(decode_alter_reassignments_request);
-    must_hold<AlterReassignmentsResponse>(decode_alter_reassignments_response);
+    must_hold<AlterReassignmentsRequest>(decode<AlterReassignmentsRequest>);
+    must_hold<AlterReassignmentsResponse>(decode<AlterReassignmentsResponse>);
 }
 
 TEST_CASE("protocol: ListPartitionReassignments at every version", "[protocol]") {
-    must_hold<ListReassignmentsRequest>(decode_list_reassignments_request);
-    must_hold<ListReassignmentsResponse>(decode_list_reassignments_response);
+    must_hold<ListReassignmentsRequest>(decode<ListReassignmentsRequest>);
+    must_hold<ListReassignmentsResponse>(decode<ListReassignmentsResponse>);
 }
 
 TEST_CASE("protocol: a count without elements behind it allocates nothing of its size",
@@ -178,7 +178,7 @@ TEST_CASE("protocol: a count without elements behind it allocates nothing of its
     append_be<std::int32_t>(bytes, 0);
     append_be<std::int32_t>(bytes, INT32_MAX);
 
-    CHECK_FALSE(decode_produce_request(bytes, 7).has_value());
+    CHECK_FALSE(decode<ProduceRequest>(bytes, 7).has_value());
 }
 
 TEST_CASE("protocol: a list of any length decodes whole, and not if it is cut short",
@@ -193,9 +193,9 @@ TEST_CASE("protocol: a list of any length decodes whole, and not if it is cut sh
     Bytes bytes;
     encode(bytes, response, 4);
 
-    CHECK(decode_metadata_response(bytes, 4).value() == response);
+    CHECK(decode<MetadataResponse>(bytes, 4).value() == response);
     bytes.pop_back();
-    CHECK_FALSE(decode_metadata_response(bytes, 4).has_value());
+    CHECK_FALSE(decode<MetadataResponse>(bytes, 4).has_value());
 }
 
 TEST_CASE("protocol: a compact string is no longer than one that can be encoded", "[protocol]") {
@@ -245,51 +245,51 @@ TEST_CASE("protocol: a list keeps its elements when it moves to the heap", "[pro
 }
 
 TEST_CASE("protocol: FindCoordinator at every version", "[protocol]") {
-    must_hold<FindCoordinatorRequest>(decode_find_coordinator_request);
-    must_hold<FindCoordinatorResponse>(decode_find_coordinator_response);
+    must_hold<FindCoordinatorRequest>(decode<FindCoordinatorRequest>);
+    must_hold<FindCoordinatorResponse>(decode<FindCoordinatorResponse>);
 }
 
 TEST_CASE("protocol: JoinGroup at every version", "[protocol]") {
-    must_hold<JoinGroupRequest>(decode_join_group_request);
-    must_hold<JoinGroupResponse>(decode_join_group_response);
+    must_hold<JoinGroupRequest>(decode<JoinGroupRequest>);
+    must_hold<JoinGroupResponse>(decode<JoinGroupResponse>);
 }
 
 TEST_CASE("protocol: SyncGroup at every version", "[protocol]") {
-    must_hold<SyncGroupRequest>(decode_sync_group_request);
-    must_hold<SyncGroupResponse>(decode_sync_group_response);
+    must_hold<SyncGroupRequest>(decode<SyncGroupRequest>);
+    must_hold<SyncGroupResponse>(decode<SyncGroupResponse>);
 }
 
 TEST_CASE("protocol: Heartbeat at every version", "[protocol]") {
-    must_hold<HeartbeatRequest>(decode_heartbeat_request);
-    must_hold<HeartbeatResponse>(decode_heartbeat_response);
+    must_hold<HeartbeatRequest>(decode<HeartbeatRequest>);
+    must_hold<HeartbeatResponse>(decode<HeartbeatResponse>);
 }
 
 TEST_CASE("protocol: LeaveGroup at every version", "[protocol]") {
-    must_hold<LeaveGroupRequest>(decode_leave_group_request);
-    must_hold<LeaveGroupResponse>(decode_leave_group_response);
+    must_hold<LeaveGroupRequest>(decode<LeaveGroupRequest>);
+    must_hold<LeaveGroupResponse>(decode<LeaveGroupResponse>);
 }
 
 TEST_CASE("protocol: OffsetCommit at every version", "[protocol]") {
-    must_hold<OffsetCommitRequest>(decode_offset_commit_request);
-    must_hold<OffsetCommitResponse>(decode_offset_commit_response);
+    must_hold<OffsetCommitRequest>(decode<OffsetCommitRequest>);
+    must_hold<OffsetCommitResponse>(decode<OffsetCommitResponse>);
 }
 
 TEST_CASE("protocol: OffsetFetch at every version", "[protocol]") {
-    must_hold<OffsetFetchRequest>(decode_offset_fetch_request);
-    must_hold<OffsetFetchResponse>(decode_offset_fetch_response);
+    must_hold<OffsetFetchRequest>(decode<OffsetFetchRequest>);
+    must_hold<OffsetFetchResponse>(decode<OffsetFetchResponse>);
 }
 
 TEST_CASE("protocol: DescribeGroups at every version", "[protocol]") {
-    must_hold<DescribeGroupsRequest>(decode_describe_groups_request);
-    must_hold<DescribeGroupsResponse>(decode_describe_groups_response);
+    must_hold<DescribeGroupsRequest>(decode<DescribeGroupsRequest>);
+    must_hold<DescribeGroupsResponse>(decode<DescribeGroupsResponse>);
 }
 
 TEST_CASE("protocol: ListGroups at every version", "[protocol]") {
-    must_hold<ListGroupsRequest>(decode_list_groups_request);
-    must_hold<ListGroupsResponse>(decode_list_groups_response);
+    must_hold<ListGroupsRequest>(decode<ListGroupsRequest>);
+    must_hold<ListGroupsResponse>(decode<ListGroupsResponse>);
 }
 
 TEST_CASE("protocol: DeleteGroups at every version", "[protocol]") {
-    must_hold<DeleteGroupsRequest>(decode_delete_groups_request);
-    must_hold<DeleteGroupsResponse>(decode_delete_groups_response);
+    must_hold<DeleteGroupsRequest>(decode<DeleteGroupsRequest>);
+    must_hold<DeleteGroupsResponse>(decode<DeleteGroupsResponse>);
 }

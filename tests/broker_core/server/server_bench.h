@@ -48,7 +48,8 @@ public:
         partition::encode_batch(batch, {}, {&record, 1});
         protocol::ProduceRequest request{.acks = -1, .timeout_ms = 1000};
         request.topics.push_back({"orders", {{0, batch}}});
-        auto const response = protocol::decode_produce_response(ask(leader, request), version);
+        auto const response =
+            protocol::decode<protocol::ProduceResponse>(ask(leader, request), version);
         REQUIRE(response.value().topics[0].partitions[0].error == protocol::KafkaError::none);
     }
     /// The record batches that a consumer gets before the end or an error.
@@ -57,7 +58,8 @@ public:
         for (Offset next; host(leader).is_up();) {
             protocol::FetchRequest request;
             request.topics.push_back({"orders", {{.fetch_offset = next, .max_bytes = 1 << 20}}});
-            auto const response = protocol::decode_fetch_response(ask(leader, request), version);
+            auto const response =
+                protocol::decode<protocol::FetchResponse>(ask(leader, request), version);
             ByteSpan records = response ? response->topics[0].partitions[0].records : ByteSpan{};
             if (records.empty()) {
                 break;

@@ -1,5 +1,5 @@
 // A stand-in for the simulator, which judges the sample.
-#include "sim/run/run.h"
+#include "sim/run.h"
 #include "tests/mutation/sample/sample.h"
 
 namespace brokersim {

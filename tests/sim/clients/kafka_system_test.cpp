@@ -6,9 +6,9 @@
 #include "broker_core/protocol/list_offsets.h"
 #include "broker_core/protocol/metadata.h"
 #include "broker_core/protocol/produce.h"
+#include "scenarios/parser.h"
 #include "scenarios/src/format/systems.h"
-#include "scenarios/src/load/parser.h"
-#include "sim/run/run.h"
+#include "sim/run.h"
 
 #include <catch2/catch.hpp>
 #include <fmt/core.h>

@@ -4,8 +4,8 @@
 // scenarios of scenarios/library/controls require that one seed shows the effect. Here every seed
 // is counted, so that a weakening effect is noticed before it is gone. Each limit is about half of
 // the measured value beside it.
-#include "scenarios/src/load/parser.h"
-#include "sim/run/run.h"
+#include "scenarios/parser.h"
+#include "sim/run.h"
 
 #include <catch2/catch.hpp>
 

@@ -5,8 +5,8 @@
 // test.
 #include "faults/fault.h"
 #include "idle_injector.h"
-#include "scenarios/src/load/parser.h"
-#include "sim/run/run.h"
+#include "scenarios/parser.h"
+#include "sim/run.h"
 #include "tests/support/written_scenario.h"
 
 #include <catch2/catch.hpp>

@@ -1,4 +1,4 @@
-// Tests of the simulated disk against the sentences of contract/disk.h, and of what its crashes
+// Tests of the simulated disk against the sentences of env/disk.h, and of what its crashes
 // leave.
 #include "broker_core/wal/file_image.h"
 #include "tests/support/manual_disk.h"

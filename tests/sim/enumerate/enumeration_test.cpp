@@ -1,8 +1,8 @@
 // The enumeration of whole logs: clean ones, disks that lie, states that are played alone.
 #include "sim/enumerate/enumeration.h"
 
+#include "scenarios/parser.h"
 #include "scenarios/src/format/run_config.h"
-#include "scenarios/src/load/parser.h"
 
 #include <catch2/catch.hpp>
 

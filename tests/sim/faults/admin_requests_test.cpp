@@ -1,5 +1,5 @@
 // Tests whole runs in which the administrator's client sends requests.
-#include "sim/run/run.h"
+#include "sim/run.h"
 #include "tests/support/written_scenario.h"
 
 #include <catch2/catch.hpp>

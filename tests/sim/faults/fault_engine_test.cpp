@@ -1,6 +1,6 @@
 // Tests of triggers, targets and limits of faults, in whole runs.
 #include "sim/harness/run_text.h"
-#include "sim/run/run.h"
+#include "sim/run.h"
 #include "tests/support/written_scenario.h"
 
 #include <catch2/catch.hpp>

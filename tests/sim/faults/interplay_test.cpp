@@ -1,5 +1,5 @@
 // Tests of faults that overlap, that wait for each other, and that a workload waits for.
-#include "sim/run/run.h"
+#include "sim/run.h"
 #include "tests/support/written_scenario.h"
 
 #include <catch2/catch.hpp>

@@ -1,6 +1,6 @@
 // Tests that the words of the scenario language take effect in a run.
-#include "scenarios/src/load/parser.h"
-#include "sim/run/run.h"
+#include "scenarios/parser.h"
+#include "sim/run.h"
 #include "tests/support/written_scenario.h"
 
 #include <catch2/catch.hpp>

@@ -1,6 +1,6 @@
 // The parser refuses what a system cannot support, and a swarm draws only the rest.
 #include "faults/kinds.h"
-#include "scenarios/src/format/writer.h"
+#include "scenarios/writer.h"
 #include "sim/faults/active_fault.h"
 #include "tests/sim/kernel/toy_system.h"
 

@@ -1,8 +1,8 @@
 // A system whose behaviour each test sets, and runs of it.
 #pragma once
 
+#include "scenarios/parser.h"
 #include "scenarios/src/format/systems.h"
-#include "scenarios/src/load/parser.h"
 #include "sim/kernel/simulation.h"
 
 #include <fmt/core.h>

@@ -1,5 +1,5 @@
 // Tests of the figures of planted bugs: headers, percentiles, gates, differences, needs.
-#include "scenarios/src/load/parser.h"
+#include "scenarios/parser.h"
 #include "sim/mutants/needs.h"
 #include "sim/mutants/score.h"
 #include "sim/mutants/scoreboard.h"

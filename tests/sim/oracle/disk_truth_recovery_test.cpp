@@ -4,9 +4,9 @@
 // while DiskTruth watches. After a process crash its written log, and after a power loss its
 // durable one as well, must be the log that the next boot finds, entry by entry. Disks of several
 // profiles, with groups padded or not, and with short writes and reads.
+#include "broker_core/base/hash.h"
 #include "broker_core/base/random.h"
 #include "broker_core/wal/wal.h"
-#include "sim/engine/content_hash.h"
 #include "sim/oracle/disk_truth.h"
 #include "tests/support/manual_disk.h"
 
@@ -162,7 +162,7 @@ private:
         FoldedLog found = committed_to(booted.base.index);
         terms_.assign(booted.base.index.value(), booted.base.term);
         for (wal::RecoveredEntry const& entry : booted.entries) {
-            found.append(entry.term, entry.control, content_hash(entry.payload));
+            found.append(entry.term, entry.control, broker::hash_bytes(entry.payload));
             terms_.push_back(entry.term);
         }
         base_ = booted.base.index;

@@ -1,6 +1,6 @@
 // TemporaryFile: it returns what was stored, leaves nothing behind, and refuses instead of
 // failing.
-#include "sim/process/temporary_file.h"
+#include "sim/harness/temporary_file.h"
 
 #include <catch2/catch.hpp>
 

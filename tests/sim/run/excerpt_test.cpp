@@ -3,7 +3,7 @@
 #include "reports/diagnosis/explain.h"
 #include "reports/diagnosis/lanes.h"
 #include "reports/pages/run_picture.h"
-#include "sim/run/run.h"
+#include "sim/run.h"
 #include "tests/support/library_scenario.h"
 #include "tests/support/memory_spill_file.h"
 #include "tests/support/written_scenario.h"

@@ -1,8 +1,8 @@
 // Tests of whole runs: one seed, one hash; and a run that proved nothing is reported as void.
-#include "sim/run/run.h"
+#include "sim/run.h"
 
 #include "reports/history/history_json.h"
-#include "reports/judge/judge.h"
+#include "reports/judge.h"
 #include "sim/run/verdict.h"
 #include "tests/support/library_scenario.h"
 #include "tests/support/written_scenario.h"

@@ -2,10 +2,10 @@
 #include "sim/run/scripted_plan.h"
 
 #include "broker_core/base/hash.h"
+#include "scenarios/parser.h"
 #include "scenarios/src/format/library.h"
-#include "scenarios/src/format/writer.h"
-#include "scenarios/src/load/parser.h"
-#include "sim/run/run.h"
+#include "scenarios/writer.h"
+#include "sim/run.h"
 
 #include <catch2/catch.hpp>
 

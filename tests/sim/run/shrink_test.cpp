@@ -1,7 +1,7 @@
 // What a shrunk scenario keeps of its failure.
 #include "sim/run/shrink.h"
 
-#include "sim/run/run.h"
+#include "sim/run.h"
 #include "tests/support/written_scenario.h"
 
 #include <catch2/catch.hpp>

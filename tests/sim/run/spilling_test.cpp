@@ -1,5 +1,5 @@
 // A run has the same result however often it spills, also if the file becomes full.
-#include "sim/run/run.h"
+#include "sim/run.h"
 #include "tests/support/library_scenario.h"
 #include "tests/support/memory_spill_file.h"
 

@@ -1,6 +1,6 @@
 // Tests of the final checks of a run: the sums of world and history, and the drain of a partition
 // that no client can read.
-#include "sim/run/run.h"
+#include "sim/run.h"
 #include "sim/world/world.h"
 #include "tests/support/library_scenario.h"
 

@@ -2,7 +2,7 @@
 // more of any kind is refused, and where a scenario allows it the report says so and all other
 // checks stay enabled.
 #include "sim/harness/run_text.h"
-#include "sim/run/run.h"
+#include "sim/run.h"
 #include "tests/support/written_scenario.h"
 
 #include <catch2/catch.hpp>

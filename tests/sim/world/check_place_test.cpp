@@ -5,12 +5,10 @@
 
 namespace brokersim {
 
-TEST_CASE("check place: a CHECK that has moved keeps its released signature", "[sim]") {
+TEST_CASE("check place: a signature names the file and the function", "[sim]") {
     const char* const file = "checkout/broker_core/broker/proposals.cpp";
 
-    CHECK(place_of(broker::CheckFailure{file, 1, "join", "leads()"}) == "replica.join");
-    CHECK(place_of(broker::CheckFailure{file, 1, "unmarked_ms", "leads()"}) ==
-          "proposals.unmarked_ms");
+    CHECK(place_of(broker::CheckFailure{file, 1, "join", "leads()"}) == "proposals.join");
     CHECK(file_of(broker::CheckFailure{file, 1, "join", "leads()"}) ==
           "broker_core/broker/proposals.cpp");
 }

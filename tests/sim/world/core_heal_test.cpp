@@ -1,7 +1,7 @@
 // Tests of runs that heal only a core: it has a quorum, no other broker is healed, and it keeps
 // committing.
-#include "scenarios/src/load/parser.h"
-#include "sim/run/run.h"
+#include "scenarios/parser.h"
+#include "sim/run.h"
 
 #include <catch2/catch.hpp>
 #include <fmt/core.h>

@@ -1,5 +1,5 @@
 // Tests of the verdicts of runs with too little work, and with much work that has a cause.
-#include "sim/run/run.h"
+#include "sim/run.h"
 #include "tests/support/written_scenario.h"
 
 #include <catch2/catch.hpp>

@@ -1,0 +1,220 @@
+// Sets up the process, parses its arguments, and explains wrong ones.
+#include "sim/command/command_line.h"
+
+#include "files/installation.h"
+#include "files/output.h"
+#include "files/suggest.h"
+#include "files/write_file.h"
+#include "scenarios/src/format/library.h"
+#include "scenarios/src/format/systems.h"
+#include "sim/command/run_command.h"
+#include "sim/command/system_module.h"
+#include "sim/harness/scenario_files.h"
+#include "sim/harness/temporary_file.h"
+
+#include <charconv>
+#include <csignal>
+#include <filesystem>
+#include <iostream>
+#include <sstream>
+
+namespace brokersim {
+namespace {
+
+/// The command or option that is spelled most like a word that was not understood.
+std::optional<std::string> meant(const CLI::App& app, const std::string& word) {
+    const CLI::App* command = &app;
+    while (!command->get_subcommands().empty()) {
+        command = command->get_subcommands().front();
+    }
+    std::vector<std::string> known;
+    if (word.starts_with("--")) {
+        for (const CLI::App* one : {command, &app}) {
+            for (const CLI::Option* const option : one->get_options()) {
+                for (const std::string& name : option->get_lnames()) {
+                    known.push_back("--" + name);
+                }
+            }
+        }
+    } else {
+        for (const CLI::App* const one :
+             command->get_subcommands([](const CLI::App*) { return true; })) {
+            if (!one->get_group().empty()) {  // a command without a group is hidden
+                known.push_back(one->get_name());
+            }
+        }
+    }
+    std::vector<Candidate> candidates;
+    for (const std::string& name : known) {
+        candidates.push_back({name});
+    }
+    return nearest(word.substr(0, word.find('=')), candidates);
+}
+
+/// Parses "90s", "10m" or "8h" to nanoseconds. Nothing if `text` is not a duration above 0.
+std::optional<std::int64_t> parse_budget(const std::string& text) {
+    std::int64_t number = 0;
+    const char* const end = text.data() + text.size();
+    auto const [at, bad] = std::from_chars(text.data(), end, number);
+    std::string const unit{at, end};
+    constexpr std::int64_t second = 1'000'000'000;
+    std::int64_t const factor = unit == "s"    ? second
+                                : unit == "m"  ? 60 * second
+                                : unit == "h"  ? 3600 * second
+                                : unit == "ms" ? second / 1000
+                                               : 0;
+    constexpr std::int64_t hours_max = 24 * 365;
+    if (bad != std::errc{} || factor == 0 || number <= 0 ||
+        number > hours_max * 3600 * second / factor) {
+        return std::nullopt;
+    }
+    return number * factor;
+}
+
+/// Makes all numeric options read zero-padded numbers as decimal, as `seq -w` and job schedulers
+/// write them. The library takes them for octal.
+void read_decimals(CLI::App& app) {
+    static const CLI::Validator without_zeros{
+        [](std::string& number) {
+            bool const is_decimal =
+                number.find_first_not_of("0123456789") == std::string::npos && number.size() > 1;
+            if (is_decimal) {
+                number.erase(0, std::min(number.find_first_not_of('0'), number.size() - 1));
+            }
+            return std::string{};
+        },
+        ""};
+    for (CLI::Option* const option : app.get_options()) {
+        std::string const type = option->get_type_name();
+        if (type.starts_with("INT") || type.starts_with("UINT")) {
+            option->transform(without_zeros);
+        }
+    }
+    for (CLI::App* const command : app.get_subcommands([](CLI::App*) { return true; })) {
+        read_decimals(*command);
+    }
+}
+
+}  // namespace
+
+CommandLine::CommandLine(int argc, char** argv)
+    : CLI::App{"brokersim: deterministic simulation of a replicated broker, with a verdict",
+               argv[0]},
+      arguments(argv + 1, argv + argc) {
+    require_subcommand(1);
+}
+
+CLI::App& CommandLine::add(const char* name, const char* description, std::function<ExitCode()> run,
+                           CLI::App* parent) {
+    CLI::App* const command =
+        (parent == nullptr ? this : parent)->add_subcommand(name, description);
+    commands_.emplace_back(command, std::move(run));
+    return *description == '\0' ? *command->group("") : *command;
+}
+
+ExitCode CommandLine::run() {
+    read_decimals(*this);
+    try {
+        parse(std::vector<std::string>{arguments.rbegin(), arguments.rend()});
+        return std::ranges::find_if(commands_, [](auto& one) { return one.first->parsed(); })
+            ->second();
+    } catch (const CLI::ParseError& error) {
+        std::ostringstream text;
+        bool const is_help = exit(error, text, std::cerr) == 0;
+        print_text(text.str());
+        if (is_help) {
+            return ExitCode::ok;
+        }
+    }
+    for (const std::string& word : remaining(true)) {
+        if (auto const near = meant(*this, word)) {
+            std::cerr << word << ": did you mean " << *near << "?\n";
+        }
+    }
+    if (get_subcommands().empty() && !arguments.empty() &&
+        !find_scenario(arguments.front(), library_roots()).paths.empty()) {
+        say(fmt::format("to run that scenario: {} run {}\n", program_call(), arguments.front()));
+    }
+    return ExitCode::usage;
+}
+
+bool CommandLine::is_given(std::string_view option) const {
+    return std::ranges::any_of(
+        arguments, [&](std::string_view word) { return word.substr(0, word.find('=')) == option; });
+}
+
+int run_program(const std::function<ExitCode()>& work) {
+    std::signal(SIGCHLD, SIG_DFL);  // if the caller left it ignored, wait() would get no exit codes
+    return static_cast<int>(finish_process([&] {
+        begin_output();
+        spill_runs_with(&TemporaryFile::make);
+        trust_plants();
+        load_systems_with(&load_system_module);
+        return work();
+    }));
+}
+
+void take_from_environment(CLI::App& command) {
+    for (CLI::Option* const option : command.get_options()) {
+        if (option != command.get_help_ptr() && !option->get_lnames().empty()) {
+            std::string name = "BROKERSIM_" + upper_case(option->get_lnames().front());
+            std::ranges::replace(name, '-', '_');
+            option->envname(name);
+        }
+    }
+}
+
+std::uint64_t seed_or_throw(const std::string& text) {
+    std::optional<std::uint64_t> const seed = parse_seed(text);
+    if (!seed) {
+        throw CLI::ValidationError("--seed", "\"" + text +
+                                                 "\" is not a seed: decimal, 0x hexadecimal, or a "
+                                                 "commit of 40 hex digits");
+    }
+    return *seed;
+}
+
+std::int64_t time_or_throw(const std::string& option, const std::string& text) {
+    std::optional<std::int64_t> const budget = parse_budget(text);
+    if (!budget) {
+        throw CLI::ValidationError(option, "\"" + text + "\" is not a time such as 90s, 10m or 8h");
+    }
+    return *budget;
+}
+
+CLI::Option* add_text(CLI::App& command, const char* name, const char* help,
+                      const std::function<void(const std::string&)>& take) {
+    return command.add_option_function<std::string>(
+        name,
+        [take](const std::string& text) {
+            if (!text.empty()) {
+                take(text);
+            }
+        },
+        help);
+}
+
+CLI::Option* add_count(CLI::App& command, const char* name, std::optional<std::uint64_t>& count,
+                       std::int64_t most, const char* help) {
+    return command
+        .add_option_function<std::int64_t>(
+            name, [&count](std::int64_t number) { count = number; }, help)
+        ->check(CLI::Range(std::int64_t{0}, most));
+}
+
+CLI::Option* add_folder(CLI::App& command, const char* name, std::string& folder,
+                        const char* help) {
+    return command.add_option(name, folder, help)
+        ->check([](const std::string& path) -> std::string {
+            std::error_code error;
+            if (path == standard_output) {
+                return "- is standard output, and this option names a folder";
+            }
+            return std::filesystem::exists(path, error) &&
+                           !std::filesystem::is_directory(path, error)
+                       ? path + " is a file, and this option names a folder"
+                       : "";
+        });
+}
+
+}  // namespace brokersim

@@ -1,0 +1,32 @@
+// The groups of commands, of which each program has some. The values of their options are static,
+// because a process has one command line.
+#pragma once
+
+#include "sim/process/exit_code.h"
+
+namespace brokersim {
+
+class CommandLine;
+struct LiveCommand;
+
+/// All of main(). add_commands: adds what the program has beyond `run`.
+int run_main(int argc, char** argv, void (*add_commands)(CommandLine&));
+
+/// The commands for any system: the five groups below.
+void add_general_commands(CommandLine& line);
+/// --completion prints a script for bash, zsh or fish. The script asks the program for the scenario
+/// names each time, with a hidden option, so it knows the user's scenarios too.
+void add_completion(CommandLine& line);
+/// replay, explain, report, locate, shrink and export.
+void add_finding_commands(CommandLine& line);
+/// campaign, merge, status, regress, and the hidden commands of their child processes.
+void add_campaign_commands(CommandLine& line);
+void add_check_command(CommandLine& line);
+void add_scenario_commands(CommandLine& line);
+
+// These need our broker.
+void add_enumerate_command(CommandLine& line);
+void add_mutants_commands(CommandLine& line);
+void add_live_command(CommandLine& line, ExitCode (*run)(const CommandLine&, const LiveCommand&));
+
+}  // namespace brokersim
