@@ -110,16 +110,16 @@ void Admin::on_admin(Instant time, const AdminRequested& request) {
     } else if (replica != nullptr && env_.running()) {
         replicas_.touch(request.partition);
         if (forced != nullptr) {
-            begun = replica->serving() ? replica->control().force_members(now, *forced)
+            begun = replica->serving() ? replica->served().force_members(now, *forced)
                                        : fail(ErrorCode::busy, "replica: forced change of members");
         } else if (const auto* transfer = std::get_if<TransferLeadership>(&request.what)) {
-            begun = replica->control().transfer_leadership(now, transfer->to);
+            begun = replica->served().transfer_leadership(now, transfer->to);
         } else if (const auto* change = std::get_if<ChangeMembers>(&request.what)) {
-            begun = replica->control().change_members(now, *change);
+            begun = replica->served().change_members(now, *change);
         } else if (const auto* deletion = std::get_if<DeleteRecords>(&request.what)) {
-            begun = replica->retention().delete_records(now, deletion->before);
+            begun = replica->served().delete_records(now, deletion->before);
         } else {
-            begun = replica->retention().delete_partition(now);
+            begun = replica->served().delete_partition(now);
         }
     }
     Fact fact{begun ? FactKind::admin_accepted : FactKind::admin_refused, request.partition, Term{},

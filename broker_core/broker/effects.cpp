@@ -1,8 +1,7 @@
 // Performs Raft's effects in one fixed order: hard state, truncation, entries, messages, commits.
-#include "broker_core/broker/effects.h"
-
 #include "broker_core/base/check.h"
 #include "broker_core/broker/full_disk.h"
+#include "broker_core/broker/serving.h"
 
 #include <algorithm>
 
@@ -11,8 +10,8 @@ namespace broker {
 // "Disk before message", rule by rule, and the step below or the function that upholds it:
 //
 //   DA1  term and vote are durable before any message names them            1, 5
-//   DA2  a follower confirms only durable entries that match its leader's   5; Receiver::confirm
-//   DA3  a vote request names the durable end of the log                    5; Election::campaign
+//   DA2  a follower confirms only durable entries that match its leader's   5; Raft::confirm
+//   DA3  a vote request names the durable end of the log                    5; Raft::campaign
 //   DA4  a leader sends before its own sync, and counts itself after it     5; maybe_commit()
 //   DA5  a write at an index discards all entries from that index on        3 before 4
 //   DA6  a snapshot is durable before the log that it replaces is removed   2; Wal::install
@@ -20,7 +19,7 @@ namespace broker {
 //   DA8  messages wait for the hard state of their step                     5
 //   DA9  a client receives the ack once its entry is stored here, too       6
 //   DA10 after a failed write or sync no reply or message leaves            settle()
-inline void Effects::perform(Time now) {
+inline void Serving::perform(Time now) {
     raft::Ready& ready = raft_.ready();
     // 1. Term and vote are durable before any message of this step leaves (R16).
     if (ready.hard_state) {
@@ -80,10 +79,10 @@ inline void Effects::perform(Time now) {
         records_.commit(raft_, *ready.commit);
         output_.watermark_moved = true;
     }
-    waiters_.answer_committed();
+    answer_committed();
     // 7. Requests that wait on a lost leadership end with unknown fate (KAFKA-13574).
     if (ready.stepped_down) {
-        waiters_.end_unknown();
+        end_unknown();
         output_.stepped_down = true;
     }
     if (ready.transfer_failure != nullptr) {
@@ -102,7 +101,7 @@ inline void Effects::perform(Time now) {
     ready.clear();
 }
 
-void Effects::install() {
+void Serving::install() {
     const raft::Snapshot& snapshot = raft_.log().snapshot();
     records_.install(snapshot);
     ByteSpan const bytes = raft_.log().snapshot_bytes();
@@ -110,13 +109,13 @@ void Effects::install() {
     env_.report(FactKind::installed, raft_.term(), snapshot.index);
 }
 
-void Effects::truncate(Time now, LogIndex first) {
+void Serving::truncate(Time now, LogIndex first) {
     env_.report(FactKind::truncated, raft_.term(), first);
     wal_.truncate(now, first, raft_.log().term_at(first.previous()));
     records_.truncate(raft_, first);
 }
 
-inline void Effects::append_from(Time now, LogIndex first) {
+inline void Serving::append_from(Time now, LogIndex first) {
     closing_.on_append(first);
     appended_at_ = now;
     const raft::Log& log = raft_.log();
@@ -135,14 +134,14 @@ inline void Effects::append_from(Time now, LogIndex first) {
 // ---------------------------------------------------------------------------------------------
 // Results of the log
 
-void Effects::settle_pending(Time now) {
+void Serving::settle_pending(Time now) {
     // Durability proofs of the log are inputs of Raft. The effects they cause may release further
     // replies.
     for (;;) {
         if (!raft_.ready().empty()) {
             perform(now);
         } else if (!waiters_.empty()) {
-            waiters_.answer_committed();
+            answer_committed();
         }
         if (wal_.outbox().empty()) {
             return;
@@ -178,7 +177,7 @@ void Effects::settle_pending(Time now) {
     }
 }
 
-inline void Effects::open(wal::Reply&& reply) {
+inline void Serving::open(wal::Reply&& reply) {
     // One sync often confirms several appends, and the leader needs only the highest index. Both
     // replies are of the current term: a new one makes the promises of the old one obsolete.
     if (reply.confirms != LogIndex{} && !output_.opened.empty()) {
@@ -193,7 +192,7 @@ inline void Effects::open(wal::Reply&& reply) {
     output_.opened.push_back(std::move(reply));
 }
 
-bool Effects::deliver_to_raft(wal::EntriesRead& read) {
+bool Serving::deliver_to_raft(wal::EntriesRead& read) {
     auto const at =
         std::find_if(reading_back_.begin(), reading_back_.end(),
                      [&](const ReadingBack& each) { return each.number == read.number; });

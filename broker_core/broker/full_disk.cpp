@@ -30,14 +30,13 @@ bool fit_to_disk(raft::Received& received, const raft::Raft& raft, const wal::Wa
     for (const raft::EntryView& entry : entries) {
         bytes += entry.payload.size();
     }
-    if (entries.empty() || wal.space().has_room_for(entries.size(), bytes)) {
+    if (entries.empty() || wal.has_room_for(entries.size(), bytes)) {
         return true;
     }
     // A part of the backlog would be of no use. These entries serve as a sample of its size.
     std::uint64_t const backlog =
         std::max(message.commit, message.index + entries.size()).value() - message.index.value();
-    if (message.short_of_space &&
-        wal.space().can_borrow_for(backlog, backlog * bytes / entries.size())) {
+    if (message.short_of_space && wal.can_borrow_for(backlog, backlog * bytes / entries.size())) {
         return true;
     }
     probes.reached(Probe::space_refused_append);

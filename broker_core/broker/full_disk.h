@@ -10,7 +10,7 @@ namespace broker {
 
 /// Whether a leader must reject records: its own disk is full, or one that a commit needs.
 [[nodiscard]] inline bool rejects_records(const raft::Raft& raft, const wal::Wal& wal) {
-    return wal.space().is_short() || raft.leadership().needs_full_follower();
+    return wal.is_short_of_space() || raft.leadership().needs_full_follower();
 }
 
 /// Whether a full disk keeps new records out, so that waiting for them would free no space.

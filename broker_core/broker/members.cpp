@@ -105,7 +105,7 @@ bool Members::pursue_members(Time now, const Replica& replica) {
     std::optional<ChangeMembers> const wanted = wanted_members(now, replica);
     const std::vector<Member>& voters = replica.raft().configuration().voters;
     replicas_.get(replica.partition())
-        ->control()
+        ->served()
         .cancel_change_unless(wanted ? wanted->voters : voters);
     if (!wanted) {
         return false;
@@ -116,7 +116,7 @@ bool Members::pursue_members(Time now, const Replica& replica) {
                             : raft::TargetQuorum::verified;
     // Refused while the leader is busy. Notices are repeated, and so is this.
     return replicas_.touch(replica.partition())
-        .control()
+        .served()
         .change_members(now, *wanted, quorum)
         .has_value();
 }

@@ -3,7 +3,7 @@
 //
 // Whatever the leader hears changes only what wanted_members() returns, so notices may be lost,
 // repeated or overtake each other. The change itself is an ordinary one: new members learn the log
-// first, and both majorities agree (raft/member_change.h).
+// first, and both majorities agree (raft/leader.cpp).
 //
 // A broker whose disk was lost starts on a new one and votes again, without a request of its
 // operator, who has said that the former disk will never return.

@@ -1,38 +1,39 @@
-// Passes each order to Raft, and performs its effects before it returns.
-#include "broker_core/broker/raft_control.h"
+// Decides who leads a partition and who its members are. It passes orders on to Raft,
+// and transfers the leadership away from a full disk and back to the preferred replica.
+#include "broker_core/broker/serving.h"
 
 #include <algorithm>
 
 namespace broker {
 
-Result<void> RaftControl::transfer_leadership(Time now, BrokerId to) {
+Result<void> Serving::transfer_leadership(Time now, BrokerId to) {
     if (!raft_.is_leader()) {
         return fail(ErrorCode::not_leader, "replica: transfer");
     }
     Result<void> const begun = raft_.as_leader().transfer_leadership(now, to);
-    effects_.settle(now);
+    settle(now);
     return begun;
 }
 
-Result<void> RaftControl::change_members(Time now, const ChangeMembers& change,
-                                         raft::TargetQuorum quorum) {
+Result<void> Serving::change_members(Time now, const ChangeMembers& change,
+                                     raft::TargetQuorum quorum) {
     if (!raft_.is_leader()) {
         return fail(ErrorCode::not_leader, "replica: change of members");
     }
     Result<void> const begun = raft_.as_leader().change_members(
         now, raft::Configuration{change.voters, {}, change.learners}, quorum);
-    effects_.settle(now);
+    settle(now);
     return begun;
 }
 
-Result<void> RaftControl::force_members(Time now, const ForceMembers& left) {
+Result<void> Serving::force_members(Time now, const ForceMembers& left) {
     Result<void> const begun =
         raft_.force_members(now, raft::Configuration{left.voters, {}, {}}, left.highest_term);
-    effects_.settle(now);
+    settle(now);
     return begun;
 }
 
-bool RaftControl::offer_leadership(Time now) {
+bool Serving::offer_leadership(Time now) {
     if (raft_.leadership().transferring()) {
         return true;  // a transfer is in progress
     }
@@ -40,16 +41,16 @@ bool RaftControl::offer_leadership(Time now) {
     return successor && transfer_leadership(now, *successor).has_value();
 }
 
-Result<void> RaftControl::confirm_leadership(Time now, std::uint64_t number) {
+Result<void> Serving::confirm_leadership(Time now, std::uint64_t number) {
     if (!raft_.is_leader()) {
         return fail(ErrorCode::not_leader, "replica: read");
     }
     Result<void> const asked = raft_.as_leader().read_index(number);
-    effects_.settle(now);
+    settle(now);
     return asked;
 }
 
-void RaftControl::maybe_transfer_when_full(Time now) {
+void Serving::maybe_transfer_when_full(Time now) {
     if (raft_.leadership().transferring()) {
         return;
     }
@@ -58,7 +59,7 @@ void RaftControl::maybe_transfer_when_full(Time now) {
     }
 }
 
-void RaftControl::maybe_hand_back(Time now) {
+void Serving::maybe_hand_back(Time now) {
     if (led_term_ != raft_.term()) {
         led_term_ = raft_.term();
         hand_back_->begin(now);

@@ -1,27 +1,19 @@
 // One partition on one broker. A replica recovers its log, and then routes events to its parts,
 // each of which uses only those above it:
 //
-//   wal::Wal, raft::Raft  the files, and the consensus
+//   wal::Wal              the files
 //   Records               the state that the entries add up to: offsets, producers, the log start
 //   Closing               brings the log to rest
-//   Waiters               batches that wait for their commit
-//   Effects               performs Raft's effects in one fixed order
-//   Proposals             appends batches
-//   Retention             deletes records, and compacts the log
-//   RaftControl           transfers the leadership, and changes the members
+//   Serving               holds Raft once the log is open, and takes the requests
 #pragma once
 
 #include "broker_core/base/check.h"
 #include "broker_core/broker/closing.h"
-#include "broker_core/broker/effects.h"
 #include "broker_core/broker/full_disk.h"
 #include "broker_core/broker/hand_back.h"
-#include "broker_core/broker/proposals.h"
-#include "broker_core/broker/raft_control.h"
 #include "broker_core/broker/records.h"
 #include "broker_core/broker/replica_env.h"
-#include "broker_core/broker/retention.h"
-#include "broker_core/broker/waiters.h"
+#include "broker_core/broker/serving.h"
 #include "broker_core/env/event.h"
 #include "broker_core/raft/raft.h"
 #include "broker_core/wal/wal.h"
@@ -33,7 +25,7 @@ namespace broker {
 
 class Replica {
 public:
-    using Acks = Waiters::Acks;
+    using Acks = Serving::Acks;
     using Output = ReplicaOutput;
 
     Replica(const PartitionInfo& info, const ReplicaEnv& env);
@@ -66,47 +58,39 @@ public:
     /// number that this function returns.
     std::uint64_t read(LogIndex first, std::uint64_t max_bytes);
 
-    // The parts that take requests. All but the last require serving().
-    [[nodiscard]] Proposals& proposals() {
+    /// Takes the requests. Requires serving().
+    [[nodiscard]] Serving& served() {
         CHECK(serving());
-        return serving_->proposals;
-    }
-    [[nodiscard]] Retention& retention() {
-        CHECK(serving());
-        return serving_->retention;
-    }
-    [[nodiscard]] RaftControl& control() {
-        CHECK(serving());
-        return serving_->control;
+        return *serving_;
     }
     [[nodiscard]] Closing& closing() { return closing_; }
 
     [[nodiscard]] Output& output() { return output_; }
     [[nodiscard]] Time next_deadline() const {
         Time const deadline = wal_.next_deadline();
-        return serving_ ? earlier(earlier(deadline, serving_->waiters.next_deadline()),
-                                  serving_->raft.next_deadline())
+        return serving_ ? earlier(earlier(deadline, serving_->waiters_deadline()),
+                                  serving_->raft().next_deadline())
                         : deadline;
     }
     [[nodiscard]] PartitionId partition() const { return env_.partition; }
     /// Requires serving().
     [[nodiscard]] const raft::Raft& raft() const {
         CHECK(serving());
-        return serving_->raft;
+        return serving_->raft();
     }
     [[nodiscard]] const wal::Wal& wal() const { return wal_; }
     [[nodiscard]] const Records& records() const { return records_; }
     [[nodiscard]] const partition::Offsets& offsets() const { return records_.offsets(); }
-    [[nodiscard]] bool leads() const { return serving_ && serving_->raft.is_leader(); }
+    [[nodiscard]] bool leads() const { return serving_ && serving_->raft().is_leader(); }
     [[nodiscard]] BrokerId leader() const {
-        return serving_ ? serving_->raft.leader() : BrokerId{};
+        return serving_ ? serving_->raft().leader() : BrokerId{};
     }
     /// Offset after the last committed entry. Clients may see it only if watermark_known().
     [[nodiscard]] Offset high_watermark() const { return offsets().end_of(raft().commit()); }
     [[nodiscard]] bool watermark_known() const {
-        return serving_ && serving_->raft.leadership().has_own_commit();
+        return serving_ && serving_->raft().leadership().has_own_commit();
     }
-    [[nodiscard]] bool has_waiters() const { return serving_ && !serving_->waiters.empty(); }
+    [[nodiscard]] bool has_waiters() const { return serving_ && !serving_->has_no_waiters(); }
     /// Whether the entry that deletes the partition is committed permanently, and the log up to it
     /// is stored on this broker.
     [[nodiscard]] bool deleted() const {
@@ -115,18 +99,6 @@ public:
     }
 
 private:
-    /// The parts that exist once the log is open.
-    struct Serving {
-        Serving(Replica& replica, raft::Config config, raft::Stored stored, Time now);
-
-        raft::Raft raft;
-        Waiters waiters;
-        Effects effects;
-        Proposals proposals;
-        Retention retention;
-        RaftControl control;
-    };
-
     PartitionEnv env_;
     std::vector<BrokerId> founders_;  // the brokers that the partition was formed on
     OpIds ops_;

@@ -51,7 +51,7 @@ NodeMetrics ReplicaSet::metrics() const {
         }
         const wal::Wal& log = replica->wal();
         count_log(log, metrics);
-        metrics.logs_short_of_space += log.space().is_short() ? 1U : 0U;
+        metrics.logs_short_of_space += log.is_short_of_space() ? 1U : 0U;
         metrics.logs_without_vote +=
             replica->serving() && !replica->raft().ballot().can_vote() ? 1U : 0U;
         metrics.log_queued += log.open() ? log.progress().queued() : 0;
@@ -93,7 +93,7 @@ void ReplicaSet::share_memory() {
 }
 
 std::optional<std::uint64_t> ReplicaSet::confirm_leadership(Time now, PartitionId partition) {
-    if (!touch(partition).control().confirm_leadership(now, proofs_ + 1)) {
+    if (!touch(partition).served().confirm_leadership(now, proofs_ + 1)) {
         return std::nullopt;
     }
     return ++proofs_;

@@ -1,19 +1,27 @@
-// Decides which records to delete, and how far to compact the log.
-#include "broker_core/broker/retention.h"
-
+// Deletes old records. It moves the start of the records, and compacts the log before
+// it.
+//
+// The start moves only by a committed control entry, so that every replica moves it at the same
+// place of the log, and never to or beyond the high watermark (KAFKA-5634). A snapshot replaces
+// only entries wholly below the start, and not the last few of them, so that a slow follower needs
+// no snapshot. Once a partition is idle and has no records left, a snapshot replaces its whole log:
+// else the last deleted records would stay on the disk forever. Producers outlive their records: a
+// table that forgot them with their last batch would take a late retry for a new batch, or refuse
+// the next one (KAFKA-7190, KIP-360).
 #include "broker_core/broker/full_disk.h"
+#include "broker_core/broker/serving.h"
 #include "broker_core/partition/record_batch.h"
 
 #include <algorithm>
 
 namespace broker {
 
-bool Retention::may_delete() const {
+bool Serving::may_delete() const {
     raft::LeaderView const leadership = raft_.leadership();
     return leadership.has_own_commit() && leadership.accepts_proposals() && !records_.ending();
 }
 
-Result<void> Retention::delete_records(Time now, Offset before) {
+Result<void> Serving::delete_records(Time now, Offset before) {
     if (!raft_.is_leader()) {
         return fail(ErrorCode::not_leader, "replica: delete records");
     }
@@ -28,11 +36,11 @@ Result<void> Retention::delete_records(Time now, Offset before) {
         return {};  // they are gone, or about to be
     }
     env_.probes.reached(Probe::records_deleted);
-    effects_.propose(now, raft::Propose{encode_log_start(start), true});
+    propose(now, raft::Propose{encode_log_start(start), true});
     return {};
 }
 
-Result<void> Retention::delete_partition(Time now) {
+Result<void> Serving::delete_partition(Time now) {
     if (!raft_.is_leader()) {
         return fail(ErrorCode::not_leader, "replica: delete partition");
     }
@@ -42,12 +50,11 @@ Result<void> Retention::delete_partition(Time now) {
     if (!may_delete()) {
         return fail(ErrorCode::busy, "replica: delete partition");
     }
-    effects_.propose(
-        now, raft::Propose{Bytes{static_cast<std::byte>(raft::ControlKind::deletion)}, true});
+    propose(now, raft::Propose{Bytes{static_cast<std::byte>(raft::ControlKind::deletion)}, true});
     return {};
 }
 
-void Retention::enforce(Instant now, const TopicConfig& topic) {
+void Serving::enforce_retention(Instant now, const TopicConfig& topic) {
     const BrokerTuning& tuning = env_.tuning.broker;
     std::uint64_t const bytes =
         topic.retention_bytes != 0 ? topic.retention_bytes : tuning.retention_bytes;
@@ -94,21 +101,21 @@ void Retention::enforce(Instant now, const TopicConfig& topic) {
     Offset const start = std::min(records_.offsets().base_of(keep), high_watermark());
     if (start > records_.log_start()) {
         env_.probes.reached(Probe::retention_moved);
-        effects_.propose(now.monotonic, raft::Propose{encode_log_start(start), true});
+        propose(now.monotonic, raft::Propose{encode_log_start(start), true});
     }
 }
 
 // ---------------------------------------------------------------------------------------------
 // Compaction
 
-bool Retention::is_idle_and_empty(Time now) const {
+bool Serving::is_idle_and_empty(Time now) const {
     constexpr std::int64_t idle_timeouts = 16;  // election timeouts: slow followers have caught up
     return records_.log_start() == records_.offsets().log_end() &&
            raft_.anchor() == raft_.log().last_index() &&
-           now >= effects_.appended_at() + env_.tuning.raft.election_timeout * idle_timeouts;
+           now >= appended_at_ + env_.tuning.raft.election_timeout * idle_timeouts;
 }
 
-void Retention::maybe_compact(Time now) {
+void Serving::maybe_compact(Time now) {
     const raft::Log& log = raft_.log();
     if (records_.ending()) {
         return;  // no snapshot knows of a deletion
@@ -126,7 +133,7 @@ void Retention::maybe_compact(Time now) {
     // busy partition it would else get one snapshot after another, and never be in sync. Only a
     // full disk is more urgent.
     LogIndex const permanent =
-        wal_.space().is_short() ? raft_.anchor() : raft_.leadership().compactable();
+        wal_.is_short_of_space() ? raft_.anchor() : raft_.leadership().compactable();
     LogIndex const target =
         std::min({first_needed - keep, permanent, raft_.stable(), wal_.progress().flushed()});
     if (target < log.start() + (at_once ? 1 : env_.tuning.raft.snapshot_threshold)) {

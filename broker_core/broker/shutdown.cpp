@@ -93,7 +93,7 @@ void Shutdown::begin_handover(Time now) {
     offered_.clear();
     for (const std::unique_ptr<Replica>& replica : replicas_.all()) {
         if (replica && replica->leads() &&
-            replicas_.touch(replica->partition()).control().offer_leadership(now)) {
+            replicas_.touch(replica->partition()).served().offer_leadership(now)) {
             offered_.push_back(replica->partition());
         }
     }

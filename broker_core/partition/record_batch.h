@@ -102,9 +102,6 @@ public:
         return at<std::uint16_t>(batch_layout::attributes_at);
     }
     [[nodiscard]] bool is_control() const { return (attributes() & attribute_control) != 0; }
-    [[nodiscard]] bool is_transactional() const {
-        return (attributes() & attribute_transactional) != 0;
-    }
     [[nodiscard]] bool is_compressed() const { return codec() != Codec::none; }
     /// May be a codec that does not exist.
     [[nodiscard]] Codec codec() const {

@@ -1,6 +1,6 @@
 // Both ends of a heartbeat. It names no previous entry, so its commit index is safe only because
 // the leader clamps it and the follower compares its term.
-#include "broker_core/raft/receiver.h"
+#include "broker_core/raft/raft.h"
 #include "broker_core/raft/replication.h"
 
 #include <algorithm>
@@ -22,7 +22,7 @@ void Replication::send_heartbeats() {
     }
 }
 
-void Receiver::on_heartbeat(Time now, const Message& message) {
+void Raft::on_heartbeat(Time now, const Message& message) {
     // The leader clamps commit to entries that it knows this node holds. It no longer knows the
     // terms of compacted entries; a follower that lacks those gets a snapshot.
     bool const news = message.commit > log_.commit() && message.log_term != Term{};

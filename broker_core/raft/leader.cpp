@@ -1,4 +1,4 @@
-// Routes the events of a leader to its parts, and ends or transfers its leadership.
+// A leader's term: its events, its end, transfers, changes of members, and reads.
 #include "broker_core/raft/leader.h"
 
 #include "broker_core/base/check.h"
@@ -15,8 +15,6 @@ Leader::Leader(const Config& config, Term term, std::optional<FormerLeader> form
       probes_{probes},
       peers_{log, now + config.tuning.election_timeout, former},
       replication_{config, term, log, peers_, outbox, probes},
-      change_{config, log, peers_, replication_, probes},
-      reads_{log, peers_, replication_, outbox.ready(), probes},
       next_heartbeat_{now + config.tuning.heartbeat} {}
 
 void Leader::begin(Bytes payload) {
@@ -56,7 +54,7 @@ void Leader::on_reply(Time now, const Message& message) {
         contact.short_of_space = message.short_of_space;
         if (message.round > contact.confirmed_round) {
             contact.confirmed_round = message.round;
-            reads_.confirm_reads();
+            confirm_reads();
         }
         replication_.on_heartbeat_reply(*peer, message);
     }
@@ -86,7 +84,7 @@ Tenure Leader::advance(Time now) {
 
 bool Leader::resign(Term term) {
     outbox_.ready().stepped_down = true;
-    reads_.lose_reads();
+    lose_reads();
     probes_.reached(Probe::leader_stepped_down);
     bool const handed_over = transfer_ && transfer_->told && term > replication_.term();
     if (handed_over) {
@@ -147,24 +145,13 @@ Tenure Leader::check_own_disk(Time now) {
 }
 
 // ---------------------------------------------------------------------------------------------
-// Changes of members, which exclude transfers
-
-Result<void> Leader::change_members(Time now, Configuration target, TargetQuorum quorum) {
-    if (transfer_) {
-        return fail(ErrorCode::busy, "raft: change of members");
-    }
-    return change_.request(now, std::move(target), quorum);
-}
-
-void Leader::cancel_change_unless(const std::vector<Member>& voters) {
-    change_.cancel_unless(voters);
-}
+// The end of a change of members
 
 Tenure Leader::advance_change(Time now) {
     // One step of a change can complete the next: a group with a single voter commits at once.
     while (log_.membership().changed_at() <= log_.anchor()) {
         if (log_.configuration().joint()) {
-            change_.leave_joint();
+            leave_joint();
         } else if (!log_.membership().is_voter()) {
             // Elected from outside, it first stores its log on a quorum, so that others can win.
             if (!replication_.has_own_commit()) {
@@ -172,7 +159,7 @@ Tenure Leader::advance_change(Time now) {
             }
             leave_group();
             return Tenure::ends;
-        } else if (transfer_ || !change_.maybe_promote(now)) {
+        } else if (transfer_ || !maybe_promote(now)) {
             break;
         }
     }
@@ -244,6 +231,174 @@ void Leader::send_timeout_now(const Member& successor) {
                                     .index = log_.last_index(),
                                     .log_term = log_.entries().last_term()});
     probes_.reached(Probe::transfer_sent);
+}
+
+// -------------------------------------------------------------------------------------------------
+// A leader changes the members by joint consensus (Raft paper 6; thesis 4.3).
+//
+// A change of voters appends a joint configuration. Once that is committed, by both majorities, the
+// leader appends the new configuration alone. Once that is committed, a leader that is not part of
+// it steps down. A change of learners only needs no joint configuration. A voter without a log
+// would count in every quorum but could confirm nothing, so new members join as learners and vote
+// once they have caught up (thesis 4.2.1).
+
+Result<void> Leader::change_members(Time now, Configuration target, TargetQuorum quorum) {
+    // Before it commits an entry of its own term, a leader may still hold a configuration of an
+    // earlier term that is about to be truncated: that would be two changes at once.
+    bool const under_way =
+        log_.configuration().joint() || log_.membership().changed_at() > log_.anchor();
+    if (transfer_ || under_way || !replication_.has_own_commit()) {
+        return fail(ErrorCode::busy, "raft: change of members");
+    }
+    if (Result<void> const checked = check_change(log_.configuration(), target); !checked) {
+        return checked;
+    }
+    if (joining_ && joining_->target == target) {
+        return {};  // repeated while the change waits
+    }
+    joining_.reset();
+    bool const has_caught_up = may_vote(target, log_.commit());
+    if (has_caught_up && quorum == TargetQuorum::assumed) {
+        begin_change(std::move(target));
+        return {};
+    }
+    Configuration learning = log_.configuration();
+    for (const Member& voter : target.voters) {
+        if (!learning.contains(voter)) {
+            std::erase_if(learning.learners,
+                          [&](const Member& learner) { return learner.id == voter.id; });
+            learning.learners.insert(
+                std::upper_bound(learning.learners.begin(), learning.learners.end(), voter), voter);
+        }
+    }
+    joining_ = Joining{std::move(target), quorum};
+    begin_catch_up_round(now);
+    if (!has_caught_up) {
+        probes_.reached(Probe::voter_learns_first);
+    }
+    if (learning != log_.configuration()) {
+        append_configuration(learning);
+    } else if (quorum == TargetQuorum::verified) {
+        replication_.append_control({});
+    }
+    if (quorum == TargetQuorum::verified) {
+        joining_->round_end = log_.last_index();  // only a new entry shows that a disk has space
+    }
+    return {};
+}
+
+void Leader::cancel_change_unless(const std::vector<Member>& voters) {
+    if (joining_ && joining_->quorum == TargetQuorum::verified &&
+        joining_->target.voters != voters) {
+        joining_.reset();
+    }
+}
+
+void Leader::begin_catch_up_round(Time now) {
+    joining_->round_end = log_.last_index();
+    joining_->round_deadline = now + config_.tuning.election_timeout;
+    if (joining_->quorum == TargetQuorum::verified) {
+        joining_->heartbeat_round = replication_.begin_round();
+        replication_.send_heartbeats();
+    }
+}
+
+bool Leader::may_vote(const Configuration& target, LogIndex index) const {
+    return std::ranges::all_of(target.voters, [&](const Member& voter) {
+        const Peer* const peer = peers_.find(voter);
+        return log_.configuration().is_voter(voter) ||
+               (peer != nullptr && peer->progress.match() >= index);
+    });
+}
+
+bool Leader::has_target_quorum() const {
+    return joining_->quorum == TargetQuorum::assumed ||
+           peers_.is_quorum_with_self(joining_->target, [&](const Peer& peer) {
+               return peer.progress.match() >= joining_->round_end &&
+                      peer.contact.confirmed_round >= joining_->heartbeat_round;
+           });
+}
+
+bool Leader::maybe_promote(Time now) {
+    if (!joining_ || !may_vote(joining_->target, joining_->round_end) || !has_target_quorum()) {
+        return false;
+    }
+    // Thesis 4.2.1: a round longer than an election timeout left too many new entries to catch up
+    // with.
+    if (now > joining_->round_deadline) {
+        begin_catch_up_round(now);
+        return false;
+    }
+    Configuration target = std::move(joining_->target);
+    joining_.reset();
+    begin_change(std::move(target));
+    return true;
+}
+
+void Leader::begin_change(Configuration target) {
+    bool const promotes =
+        std::any_of(target.voters.begin(), target.voters.end(),
+                    [&](const Member& voter) { return !log_.configuration().is_voter(voter); });
+    if (promotes) {
+        probes_.reached(Probe::voter_promoted);
+    }
+    auto const removed =
+        std::count_if(log_.configuration().voters.begin(), log_.configuration().voters.end(),
+                      [&](const Member& voter) { return !is_among(target.voters, voter); });
+    if (removed >= 2) {
+        probes_.reached(Probe::two_voters_removed);
+    }
+    if (target.voters != log_.configuration().voters) {
+        target.outgoing = log_.configuration().voters;
+    }
+    append_configuration(target);
+}
+
+void Leader::leave_joint() {
+    const Configuration& joint = log_.configuration();
+    append_configuration(Configuration{joint.voters, {}, joint.learners});
+}
+
+void Leader::append_configuration(const Configuration& configuration) {
+    replication_.append_control(encode_configuration(configuration));
+}
+
+// -------------------------------------------------------------------------------------------------
+// Reads that wait until a quorum has confirmed the leader (thesis 6.4).
+
+Result<void> Leader::read_index(std::uint64_t id) {
+    if (!replication_.has_own_commit()) {
+        return fail(ErrorCode::busy, "raft: read before the first commit of the term");
+    }
+    std::uint64_t const round = replication_.begin_round();
+    reads_.push_back(Read{id, log_.commit(), round});
+    replication_.send_heartbeats();
+    confirm_reads();
+    return {};
+}
+
+void Leader::confirm_reads() {
+    while (!reads_.empty()) {
+        const Read& read = reads_.front();
+        auto const answered = [&](const Peer& peer) {
+            return peer.contact.confirmed_round >= read.round;
+        };
+        if (!peers_.is_quorum_with_self(log_.configuration(), answered)) {
+            return;
+        }
+        outbox_.ready().reads.push_back(ReadReady{read.id, read.index, false});
+        probes_.reached(Probe::read_index_confirmed);
+        reads_.erase(reads_.begin());
+    }
+}
+
+void Leader::lose_reads() {
+    if (!reads_.empty()) {
+        probes_.reached(Probe::deposed_leader_asked);
+    }
+    for (const Read& read : reads_) {
+        outbox_.ready().reads.push_back(ReadReady{read.id, LogIndex{}, true});
+    }
 }
 
 }  // namespace broker::raft

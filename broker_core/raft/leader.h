@@ -2,16 +2,15 @@
 //
 // A leader steps down if it hears no quorum for an election timeout, if its own disk stalls while a
 // quorum of the others stores its entries, or once its removal is committed. It also hands over on
-// request (thesis 3.10).
+// request (thesis 3.10). leader.cpp explains changes of members and reads.
 #pragma once
 
 #include "broker_core/base/probes.h"
 #include "broker_core/base/result.h"
 #include "broker_core/raft/config.h"
-#include "broker_core/raft/member_change.h"
 #include "broker_core/raft/outbox.h"
 #include "broker_core/raft/peers.h"
-#include "broker_core/raft/read_index.h"
+#include "broker_core/raft/ready.h"
 #include "broker_core/raft/replicated_log.h"
 #include "broker_core/raft/replication.h"
 
@@ -30,8 +29,22 @@ struct Propose {
 /// A leader does not change its own role: if its tenure ends, the caller makes it a follower.
 enum class [[nodiscard]] Tenure : std::uint8_t { continues, ends };
 
+/// Whether a change of voters first waits until a majority of its target answers and holds the log.
+/// Without that majority, the joint configuration can neither commit nor be taken back.
+enum class TargetQuorum : std::uint8_t { assumed, verified };
+
 class Leader {
 public:
+    /// A change of members that waits: for its new voters to catch up as learners, or for the
+    /// quorum of its target.
+    struct Joining {
+        Configuration target;
+        TargetQuorum quorum = TargetQuorum::assumed;
+        LogIndex round_end;  // the index they must reach
+        Time round_deadline;
+        std::uint64_t heartbeat_round = 0;  // that the quorum must answer
+    };
+
     struct Transfer {
         Member to;
         Time deadline;
@@ -69,7 +82,7 @@ public:
     Result<void> transfer_leadership(Time now, BrokerId to);
     /// Requests an index that covers everything committed so far. Ready::reads returns it once a
     /// quorum has confirmed this leader. Errors: busy, while no entry of this term is committed.
-    Result<void> read_index(std::uint64_t id) { return reads_.request(id); }
+    Result<void> read_index(std::uint64_t id);
     /// Passes the entries read for a ReadBack: those from its `first` on, or none if the log no
     /// longer has them. The broker must answer every ReadBack of this term; the leader ignores a
     /// result that it no longer needs.
@@ -101,11 +114,18 @@ public:
     [[nodiscard]] bool has_unsent_proposals() const { return proposals_unsent_; }
     [[nodiscard]] const Peers& peers() const { return peers_; }
     [[nodiscard]] const Replication& replication() const { return replication_; }
-    [[nodiscard]] const MemberChange& change() const { return change_; }
-    [[nodiscard]] const ReadIndex& reads() const { return reads_; }
+    [[nodiscard]] bool has_waiting_reads() const { return !reads_.empty(); }
     [[nodiscard]] const std::optional<Transfer>& transfer() const { return transfer_; }
 
+    [[nodiscard]] const std::optional<Joining>& joining() const { return joining_; }
+
 private:
+    struct Read {
+        std::uint64_t id;
+        LogIndex index;
+        std::uint64_t round;
+    };
+
     /// How long the next entry has been waiting for this node's own log.
     struct OwnLog {
         LogIndex stable;
@@ -121,18 +141,40 @@ private:
     void advance_transfer(Time now);
     void send_timeout_now(const Member& successor);
 
+    // Changes of members
+    /// Begins the waiting change once its new voters have caught up. Returns whether it began.
+    bool maybe_promote(Time now);
+    /// Requires a joint configuration that is committed permanently.
+    void leave_joint();
+    void begin_catch_up_round(Time now);
+    /// Whether each voter of `target` is a voter already or holds the log up to `index`.
+    [[nodiscard]] bool may_vote(const Configuration& target, LogIndex index) const;
+    [[nodiscard]] bool has_target_quorum() const;
+    void begin_change(Configuration target);
+    void append_configuration(const Configuration& configuration);
+
+    // Reads
+    /// Call when a peer has answered a newer round of heartbeats.
+    void confirm_reads();
+    /// The leadership ends.
+    void lose_reads();
+
     const Config& config_;
     const ReplicatedLog& log_;
     Outbox& outbox_;
     Probes& probes_;
     Peers peers_;
     Replication replication_;
-    MemberChange change_;
-    ReadIndex reads_;
     Time next_heartbeat_;
     bool proposals_unsent_ = false;
     std::optional<Transfer> transfer_;
     OwnLog own_log_;
+
+    // Changes of members
+    std::optional<Joining> joining_;
+
+    // Reads
+    std::vector<Read> reads_;  // ascending by round
 };
 
 }  // namespace broker::raft

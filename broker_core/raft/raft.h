@@ -8,32 +8,34 @@
 // log's proof, DurableLog; a vote counts only after DurableVote. Messages that rely on stored state
 // leave this machine sealed, and only the log can open them.
 //
-// This class applies the rule for terms and routes each input. Its parts use only those above them:
+// raft.cpp applies the rule for terms and routes each input, election.cpp changes the role, and
+// receiver.cpp is the follower's side of the log. They use these classes:
 //
 //   Ballot         currentTerm and votedFor
 //   ReplicatedLog  log[] and commitIndex, with the Membership that the log names
 //   Outbox         addresses and seals messages
-//   Receiver       the receiver of AppendEntries and InstallSnapshot
-//   Leader         exists for one term: Peers (nextIndex[] and matchIndex[]), Replication (sends
-//                  and commits), MemberChange and ReadIndex
-//   Election       RequestVote, and the role: follower, candidate or Leader
+//   Leader         exists for one term, with Peers (nextIndex[] and matchIndex[]) and Replication
+//                  (sends and commits)
 #pragma once
 
 #include "broker_core/base/check.h"
 #include "broker_core/base/hard_state.h"
 #include "broker_core/base/probes.h"
+#include "broker_core/base/random.h"
 #include "broker_core/base/result.h"
 #include "broker_core/base/sealed.h"
 #include "broker_core/raft/ballot.h"
 #include "broker_core/raft/config.h"
-#include "broker_core/raft/election.h"
 #include "broker_core/raft/leader.h"
 #include "broker_core/raft/leader_view.h"
+#include "broker_core/raft/message.h"
 #include "broker_core/raft/outbox.h"
 #include "broker_core/raft/ready.h"
-#include "broker_core/raft/receiver.h"
 #include "broker_core/raft/replicated_log.h"
 
+#include <cstdint>
+#include <optional>
+#include <span>
 #include <variant>
 #include <vector>
 
@@ -51,6 +53,24 @@ struct Stored {
 struct Tick {};
 using Input = std::variant<Tick, const Received*, DurableLog, DurableVote>;
 
+struct Follower {
+    BrokerId leader;  // 0: unknown
+    Time election_deadline;
+    Time leader_heard = Time{INT64_MIN / 2};  // last message from the leader of this term
+};
+/// Requests pre-votes for the next term without entering it.
+struct PreCandidate {
+    std::vector<Member> granted;  // by member, so that a duplicated reply counts once
+    Time election_deadline;
+};
+struct Candidate {
+    std::vector<Member> granted;
+    Time election_deadline;
+    bool asked = false;  // its leader wants to hand over
+};
+/// Each role holds the state that exists only in that role.
+using Role = std::variant<Follower, PreCandidate, Candidate, Leader>;
+
 class Raft {
 public:
     /// Starts as a follower.
@@ -62,7 +82,7 @@ public:
     /// Takes proposals, reads, transfers and changes of members. Requires is_leader().
     [[nodiscard]] Leader& as_leader() {
         CHECK(is_leader());
-        return *election_.as_leader();
+        return *std::get_if<Leader>(&role_);
     }
     /// Forces a configuration of some of the current voters, including this node, or of this node
     /// alone: a learner may have the best log, and damage may have taken a promotion. The operator
@@ -85,34 +105,113 @@ public:
 
     /// The effects of all steps since the last call. The caller performs and then clears them.
     [[nodiscard]] Ready& ready() { return ready_; }
-    [[nodiscard]] Time next_deadline() const { return election_.next_deadline(); }
 
     [[nodiscard]] Term term() const { return ballot_.term(); }
-    [[nodiscard]] const Role& role() const { return election_.role(); }
-    [[nodiscard]] bool is_leader() const { return election_.is_leader(); }
-    /// The leader of this term, if this node knows it; else 0.
-    [[nodiscard]] BrokerId leader() const { return election_.leader(); }
     [[nodiscard]] const Log& log() const { return log_.entries(); }
     [[nodiscard]] LogIndex commit() const { return log_.commit(); }
     [[nodiscard]] LogIndex stable() const { return log_.stable(); }
     [[nodiscard]] LogIndex anchor() const { return log_.anchor(); }
     [[nodiscard]] const Configuration& configuration() const { return log_.configuration(); }
-    /// Whether this node follows a leader, and is behind it (Receiver).
+    /// Whether this node follows a leader, and is behind it.
     [[nodiscard]] bool is_catching_up(Time now) const {
-        return !is_leader() && leader() != BrokerId{} && receiver_.is_behind(now);
+        return !is_leader() && leader() != BrokerId{} && is_behind(now);
     }
 
     [[nodiscard]] const Ballot& ballot() const { return ballot_; }
     [[nodiscard]] const Membership& membership() const { return log_.membership(); }
-    [[nodiscard]] const Election& election() const { return election_; }
     [[nodiscard]] LeaderView leadership() const { return {std::get_if<Leader>(&role()), log_}; }
 
+    [[nodiscard]] const Role& role() const { return role_; }
+    [[nodiscard]] bool is_leader() const { return std::holds_alternative<Leader>(role_); }
+    /// The leader of this term, if this node knows it; else 0.
+    [[nodiscard]] BrokerId leader() const {
+        if (const auto* const follower = std::get_if<Follower>(&role_)) {
+            return follower->leader;
+        }
+        return is_leader() ? config_.self.id : BrokerId{};
+    }
+    [[nodiscard]] Time next_deadline() const;
+    /// Whether this node knows the term of a forced configuration that its log lacks. It must not
+    /// campaign: while former voters copy the forced leader's log, they may form a quorum again.
+    [[nodiscard]] bool is_fenced() const;
+    [[nodiscard]] bool is_electable() const;
+
 private:
+    /// An append that arrived before its predecessor: datagrams overtake each other, and rejecting
+    /// each of them would cost a round trip. Only appends of the current term are held.
+    struct Held {
+        Message message;
+        std::vector<Entry> entries;
+    };
+    static constexpr std::size_t held_capacity_min = 64;
+    /// A snapshot being received, identified by its sender's term and its last entry.
+    struct Incoming {
+        Term term;
+        LogIndex index;
+        Term log_term;
+        std::uint64_t total = 0;
+        Bytes bytes;
+    };
+
     void on_tick(Time now);
     void on_message(Time now, const Received& received);
     /// Handles the term of a message. Returns whether the message is to be processed further.
     bool settle_term(Time now, const Message& message);
     void dispatch(Time now, const Received& received);
+
+    // receiver.cpp
+    /// Forgets all that holds only for the leader of the former term.
+    void forget_former_leader();
+    void on_append(Time now, const Received& received);
+    void on_heartbeat(Time now, const Message& message);
+    void on_snapshot(const Received& received);
+    /// Whether the log has lacked committed entries for an election timeout or since the start. A
+    /// follower under load lacks those in flight only for moments.
+    [[nodiscard]] bool is_behind(Time now) const {
+        return lacks_committed_ && now >= up_to_date_until_;
+    }
+    /// Returns false if the log lacks the entry before the append.
+    bool apply_append(const Message& message, std::span<const EntryView> entries);
+    /// Whether the entries of the conflict may go now. If not, the broker learns of them, and the
+    /// leader repeats its message.
+    bool may_drop(Conflict conflict);
+    /// Returns false if the append is empty, or too many are held.
+    bool hold(const Received& received);
+    void apply_held();
+    /// Rejects a message because the log does not match the leader's at `index`, where the leader
+    /// has an entry of message.log_term. The reply names the last index where the logs may match.
+    void refuse(const Message& message, LogIndex index);
+    /// Confirms the entries up to `index`, once they are durable.
+    void confirm(const Message& message, LogIndex index);
+    void note_leader_commit(Time now, LogIndex committed);
+
+    // election.cpp
+    /// `leader` 0: unknown.
+    void become_follower(Time now, Term term, BrokerId leader);
+    /// Follows the sender of an append, a heartbeat or a chunk of the current term.
+    void follow(Time now, const Message& message);
+    /// next_deadline() has passed, and this node does not lead.
+    void on_timeout(Time now);
+    void on_timeout_now(Time now);
+    void on_vote_request(Time now, const Message& message);
+    void on_pre_vote_reply(Time now, const Message& message);
+    void on_vote_reply(Time now, const Message& message);
+    void on_vote_durable(Time now, const DurableVote& durable);
+    /// Whether this node leads, or has heard its leader within an election timeout.
+    [[nodiscard]] bool leader_is_heard(Time now) const;
+    void campaign(Time now);
+    [[nodiscard]] bool may_campaign() const;
+    /// Becomes a follower without a leader, in the same term.
+    void wait_for_leader(Time now);
+    void become_pre_candidate(Time now);
+    void become_candidate(Time now, bool force);
+    void become_leader(Time now);
+    void begin_term(Term term);
+    /// Sends the request to all other voters, with the end of this node's log.
+    void request_votes(Message request, LogIndex durable_first);
+    void count_vote(Time now, const Member& voter);
+    void note_needed_vote(Time now, LogIndex candidates_last);
+    Time draw_election_deadline(Time now);
 
     Config config_;
     Probes& probes_;
@@ -121,8 +220,23 @@ private:
     Ballot ballot_;
     ReplicatedLog log_;
     Outbox outbox_;
-    Receiver receiver_;
-    Election election_;
+
+    // receiver.cpp
+    LogIndex verified_;  // the log is known to match the leader of this term up to here
+    std::vector<Held> held_;
+    std::optional<Incoming> incoming_;
+    bool lacks_committed_ = false;  // by the last append or heartbeat of a leader
+    Time up_to_date_until_;         // an election timeout after it last lacked no such entry
+    std::uint64_t conflicts_ = 0;
+
+    // election.cpp
+    Random random_;
+    Role role_;
+    /// A candidate with an older log asked for this node's vote, though this node's own log gives
+    /// it none. Reset when a leader is heard.
+    bool vote_is_needed_ = false;
+    BrokerId last_heard_;  // the last other leader, of whatever term; 0: none since it led or began
+    std::optional<std::uint64_t> conflicts_when_elected_;  // conflicts_, for a probe
 };
 
 }  // namespace broker::raft

@@ -1,24 +1,19 @@
-// Applies a leader's appends and snapshots; heartbeats are in heartbeat.cpp.
-//
-// A snapshot is sent in chunks, one at a time, each identified by the leader's term and the last
-// entry that the snapshot covers. The follower requests the next offset, so a lost or duplicated
-// chunk costs only time. A snapshot is decoded only when it is complete, and used only if its
-// checksum is valid.
-#include "broker_core/raft/receiver.h"
-
+// The follower's side of the log. It takes the appends, heartbeats and snapshots of the
+// leader of the current term (Raft paper, figures 2 and 13, "Receiver implementation").
 #include "broker_core/base/check.h"
+#include "broker_core/raft/raft.h"
 
 #include <algorithm>
 
 namespace broker::raft {
 
-void Receiver::on_new_term() {
+void Raft::forget_former_leader() {
     held_.clear();
     incoming_.reset();
     verified_ = LogIndex{};
 }
 
-void Receiver::on_append(Time now, const Received& received) {
+void Raft::on_append(Time now, const Received& received) {
     const Message& message = received.message;
     if (!apply_append(message, received.entries)) {
         // The first append behind a gap tells the leader of it. The heartbeats find out whether the
@@ -35,7 +30,7 @@ void Receiver::on_append(Time now, const Received& received) {
     note_leader_commit(now, message.commit);
 }
 
-void Receiver::refuse(const Message& message, LogIndex index) {
+void Raft::refuse(const Message& message, LogIndex index) {
     // Skips whole terms at a time. The leader may no longer know the term of an entry that it
     // compacted.
     LogIndex const end = std::min(index, log_.last_index());
@@ -52,11 +47,11 @@ void Receiver::refuse(const Message& message, LogIndex index) {
                                    .hint = hint});
 }
 
-void Receiver::confirm(const Message& message, LogIndex index) {
+void Raft::confirm(const Message& message, LogIndex index) {
     outbox_.reply(message, Message{.kind = MessageKind::append_reply, .index = index}, index);
 }
 
-bool Receiver::apply_append(const Message& message, std::span<const EntryView> entries) {
+bool Raft::apply_append(const Message& message, std::span<const EntryView> entries) {
     // AppendEntries, receiver implementation (Raft paper, figure 2), step by step.
     // 2. Reject if the log has no entry at prev with a matching term. Entries covered by the
     //    snapshot are committed, so the leader's entries up to there are identical.
@@ -114,7 +109,7 @@ bool Receiver::apply_append(const Message& message, std::span<const EntryView> e
     return true;
 }
 
-bool Receiver::may_drop(Conflict conflict) {
+bool Raft::may_drop(Conflict conflict) {
     const Log& log = log_.entries();
     if (!config_.saves_dropped ||
         condition_.saved == Suffix{conflict.first, log.last_index(), log.last_term()}) {
@@ -129,7 +124,7 @@ bool Receiver::may_drop(Conflict conflict) {
     return true;
 }
 
-bool Receiver::hold(const Received& received) {
+bool Raft::hold(const Received& received) {
     bool const is_repeated = std::ranges::any_of(
         held_, [&](const Held& held) { return held.message.index == received.message.index; });
     // A whole window fits, because the leader repeats all of it for one append that is missing.
@@ -148,7 +143,7 @@ bool Receiver::hold(const Received& received) {
     return true;
 }
 
-void Receiver::apply_held() {
+void Raft::apply_held() {
     bool progress = true;
     while (progress) {
         progress = false;
@@ -170,14 +165,14 @@ void Receiver::apply_held() {
     }
 }
 
-void Receiver::note_leader_commit(Time now, LogIndex committed) {
+void Raft::note_leader_commit(Time now, LogIndex committed) {
     lacks_committed_ = committed > std::max(verified_, log_.commit());
     if (!lacks_committed_) {
         up_to_date_until_ = now + config_.tuning.election_timeout;
     }
 }
 
-void Receiver::on_snapshot(const Received& received) {
+void Raft::on_snapshot(const Received& received) {
     const Message& message = received.message;
     if (log_.entries().may_match(message.index, message.log_term, message.mark)) {
         // The log already holds the committed entries that the snapshot covers. Nothing needs to be

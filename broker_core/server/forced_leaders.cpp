@@ -104,13 +104,13 @@ AdminRequested ForcedLeaders::take_due(const Node& node) {
 bool ForcedLeaders::applies(const AcceptedLoss& loss, const Node& node) const {
     const Replica* const replica = node.replica(loss.partition);
     if (replica == nullptr ||
-        (replica->raft().ballot().can_vote() && !replica->raft().election().is_fenced())) {
+        (replica->raft().ballot().can_vote() && !replica->raft().is_fenced())) {
         return false;
     }
     if (is_sole_member(replica->raft().configuration(), replica->raft().membership().self().id)) {
         return true;
     }
-    if (replica->raft().election().is_fenced()) {
+    if (replica->raft().is_fenced()) {
         log_.say("{} needs --force-leader again: its log lacks the entry of the last one",
                  topics_.label(loss.partition));
     } else {

@@ -82,7 +82,7 @@ void Health::look_at(Time now, const Replica& replica, BrokerId leader,
 
 void Health::say_leaderless(const std::string& name, const raft::Raft& raft) const {
     log_.say("{} has no leader that this broker hears: {}{}", name,
-             raft.election().is_fenced()
+             raft.is_fenced()
                  ? "a leader was forced, and this replica does not campaign without its log"
                  : "too few of its brokers run, reach each other and have a sound log",
              raft.membership().is_voter() ? "" : "; this broker, on this disk, is no voter");

@@ -19,7 +19,7 @@ struct LogEnv {
     Probes& probes;
 };
 
-/// While space is lacking, the log writes no index (space.h).
+/// While space is lacking, the log writes no index (space.cpp).
 enum class DiskSpace : std::uint8_t { enough, lacking };
 
 }  // namespace broker::wal

@@ -5,7 +5,7 @@
 //
 // The space of a segment is allocated before its first frame is written, normally ahead of time as
 // the spare file. So on a full disk only the creation of a file fails, while the segment in use
-// still has room for the frames that a log must always accept (space.h).
+// still has room for the frames that a log must always accept (space.cpp).
 #pragma once
 
 #include "broker_core/wal/fresh_file.h"
@@ -46,7 +46,7 @@ public:
     /// Takes the next step towards a durable name for the first segment; returns whether it has
     /// one. Requires that the segment may become visible.
     bool link_first();
-    /// For the first segment of a start, whose directory sync Boot submits.
+    /// For the first segment of a start, whose directory sync boot.cpp submits.
     void rename_first() { queue_.front().file.rename(); }
     SegmentFile take_first();
     /// An installed base replaced the log: each queued segment becomes garbage once it is idle.

@@ -71,7 +71,7 @@ struct ReadingLimits {
     bool uses_indexes = true;            // false: it reads every segment, for its payloads
 };
 
-/// Errors: damaged, if the log cannot start (boot.h); foreign; io_error.
+/// Errors: damaged, if the log cannot start (boot.cpp); foreign; io_error.
 Result<Reading> read_log(Disk& disk, const DiskIdentity& identity, PartitionId partition,
                          const ReadingLimits& limits, Probes& probes);
 

@@ -1,5 +1,6 @@
-// Routes each completed read to the caller or to the scrub, and paces the scrub.
-#include "broker_core/wal/reads.h"
+// Reads entries back for the caller, and scrubs in the background those that the start took
+// from segment indexes without checking them (segment_index.h).
+#include "broker_core/wal/wal.h"
 
 #include <algorithm>
 #include <utility>
@@ -13,7 +14,7 @@ constexpr Duration scrub_interval = 2_ms;
 
 }  // namespace
 
-bool Reads::on_disk_done(Time now, const DiskDone& done) {
+bool Wal::on_read_done(Time now, const DiskDone& done) {
     if (!reader_.on_disk_done(done)) {
         return false;
     }
@@ -35,26 +36,26 @@ bool Reads::on_disk_done(Time now, const DiskDone& done) {
     return true;
 }
 
-void Reads::plan_scrub(SegmentId last_unread) {
-    LogIndex const last = positions_.last_in(last_unread);
-    if (positions_.holds(last)) {
+void Wal::plan_scrub(SegmentId last_unread) {
+    LogIndex const last = writer_.positions().last_in(last_unread);
+    if (writer_.positions().holds(last)) {
         env_.probes.reached(Probe::recovery_used_index);
-        scrub_ = Scrub{positions_.first(), last, Time::never()};
+        scrub_ = Scrub{writer_.positions().first(), last, Time::never()};
     }
 }
 
-void Reads::limit_scrub(LogIndex kept) {
+void Wal::limit_scrub(LogIndex kept) {
     scrub_.last = std::min(scrub_.last, kept);
 }
 
-void Reads::scrub() {
-    scrub_.next = std::max(scrub_.next, positions_.first());
+void Wal::scrub() {
+    scrub_.next = std::max(scrub_.next, writer_.positions().first());
     if (scrub_.next > scrub_.last) {
         scrub_ = Scrub{};
         env_.probes.reached(Probe::log_read_after_start);
         return;
     }
-    scrub_.read = begin(scrub_.next, scrub_.last, scrub_bytes);
+    scrub_.read = reader_.begin(writer_.positions(), scrub_.next, scrub_.last, scrub_bytes);
 }
 
 }  // namespace broker::wal

@@ -23,7 +23,7 @@
 // "Void": the leader's snapshot replaced a log that contradicts it or ends before it; none of that
 // log is valid any more. Its segments stay until the new log has one, so a gap is always damage.
 // "Damaged": entries are lost that may have been acknowledged. salvage_log() continues with the
-// entries before the damage; boot.h defines when that is allowed, and when the log does not
+// entries before the damage; boot.cpp defines when that is allowed, and when the log does not
 // start.
 //
 // Frames before the first bad one that no frontier proves durable may exist only in the page cache.

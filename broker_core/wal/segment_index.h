@@ -10,7 +10,7 @@
 // reads the whole log: a power loss is when disks lose what they had promised to keep. So indexes
 // count only with a ReadMark that is of this start of the machine, or stands beside a
 // clean-shutdown mark. And the broker reads and checks the skipped entries while it serves
-// (reads.h). If that, or any other read, finds damage, the log removes the ReadMark before it
+// (reads.cpp). If that, or any other read, finds damage, the log removes the ReadMark before it
 // fails, and the next start reads everything.
 //
 // Indexes and ReadMark need no sync of the directory: they outlast a power loss only with a

@@ -39,7 +39,7 @@ std::optional<Found> look_at(Operator& op, const DiskImage& files, PartitionId p
     auto const is_peer = [&](const broker::Member& member) { return member.id != op.plan.target; };
     return Found{LogEnd::of(*replica),
                  raft.term(),
-                 raft.ballot().can_vote() && !raft.election().is_fenced(),
+                 raft.ballot().can_vote() && !raft.is_fenced(),
                  !raft.ballot().can_vote(),
                  std::ranges::any_of(raft.configuration().members(), is_peer),
                  !raft.configuration().is_quorum(std::not_fn(is_peer))};

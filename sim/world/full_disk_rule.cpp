@@ -73,7 +73,7 @@ void FullDiskRule::look(PartitionId partition, bool calm) {
     for (const Host& host : hosts_) {
         check_reserve(host);
         if (const broker::Replica* const replica = host.serving(partition)) {
-            is_short = is_short || replica->wal().space().is_short();
+            is_short = is_short || replica->wal().is_short_of_space();
             state = broker::fold64(state, progress_of(*replica));
         }
         // Any change of the disk's usage counts as progress, since another partition may have freed
@@ -94,7 +94,7 @@ void FullDiskRule::look(PartitionId partition, bool calm) {
         if (replica != nullptr && replica->leads() && !checks_.model()[partition].has_ended) {
             check_commit(host, *replica);
         }
-        if (replica != nullptr && replica->wal().space().is_short()) {
+        if (replica != nullptr && replica->wal().is_short_of_space()) {
             check_empty_log(host, *replica);
         }
     }
@@ -125,7 +125,7 @@ void FullDiskRule::check_commit(const Host& leader, const broker::Replica& repli
         LogIndex const stored = own->wal().progress().stored();
         std::uint64_t const copy = reserve_needed_for_copy(own->raft().log(), raft.log());
         bool const has_space =
-            !own->wal().space().is_short() && (copy == 0 || has_room(*host.disk, copy));
+            !own->wal().is_short_of_space() && (copy == 0 || has_room(*host.disk, copy));
         return own->raft().commit() >= raft.commit() && stored >= raft.commit() &&
                (has_space || host.disk->spare_reserve_bytes() >=
                                  needed + copy + reserve_needed_after(own->raft().log(), stored));

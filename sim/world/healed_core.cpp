@@ -122,8 +122,7 @@ bool HealedCore::can_elect(PartitionId partition, Fences fences) const {
             return other.disk_uuid == voter.disk && raft != nullptr &&
                    !cluster_.withholds_vote(other, partition) && place(*raft) <= place(*candidate);
         };
-        if (candidate == nullptr ||
-            (fences == Fences::obeyed && candidate->election().is_fenced()) ||
+        if (candidate == nullptr || (fences == Fences::obeyed && candidate->is_fenced()) ||
             !candidate->configuration().is_voter(cluster_.member(host.index()))) {
             return false;
         }

@@ -25,7 +25,7 @@ bool can_win(const broker::raft::Raft& candidate, const Hosts& hosts,
                (replica == nullptr || (replica->raft().ballot().can_vote() &&
                                        !is_more_advanced(replica->raft(), candidate)));
     };
-    return candidate.election().is_electable() && has_quorum(candidate.configuration(), grants);
+    return candidate.is_electable() && has_quorum(candidate.configuration(), grants);
 }
 
 /// Whether the log holds every entry that a replica knows to be committed. Once the majority is

@@ -310,7 +310,7 @@ std::optional<Stuck> Settlement::differing_replicas() const {
 std::optional<Stuck> Settlement::waiting_change(PartitionId partition) const {
     const Host& leader = cluster_[*cluster_.leader_of(partition.value())];
     const auto& joining =
-        std::get<broker::raft::Leader>(leader.replica(partition)->raft().role()).change().joining();
+        std::get<broker::raft::Leader>(leader.replica(partition)->raft().role()).joining();
     auto const can_catch_up = [&](const broker::Member& voter) {
         const Host& host = cluster_[voter.id.value() - 1];
         return host.up() && !host.left_behind && host.disk_uuid == voter.disk;

@@ -95,7 +95,7 @@ bool Standstill::may_be_deadlocked(PartitionId partition) const {
     auto const is_forced = [partition](const Host& host) {
         const broker::Replica* const replica = host.serving(partition);
         return replica != nullptr &&
-               (replica->raft().membership().is_forced() || replica->raft().election().is_fenced());
+               (replica->raft().membership().is_forced() || replica->raft().is_fenced());
     };
     return losses_.silently_exceeded() || (!is_synced && losses_.lost_any(partition)) ||
            std::ranges::any_of(cluster_.hosts(), is_forced);

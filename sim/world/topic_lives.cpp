@@ -269,7 +269,7 @@ bool TopicLives::force_members(std::uint32_t index, std::uint32_t partition,
 void TopicLives::check_forced(const Host& host, PartitionId partition) {
     const broker::raft::Raft& raft = host.serving(partition)->raft();
     checks_.violations().checked(Rule::r26);
-    if (!raft.election().is_electable() ||
+    if (!raft.is_electable() ||
         raft.configuration() !=
             broker::raft::Configuration{{cluster_.member(host.index())}, {}, {}}) {
         checks_.violations().add("R26.forced", host.number, [&] {

@@ -72,7 +72,7 @@ private:
                 const broker::Replica* const replica = broker.replica(PartitionId{part.partition});
                 may = may ||
                       (replica != nullptr && replica->leads() &&
-                       !std::get<broker::raft::Leader>(replica->raft().role()).reads().empty());
+                       std::get<broker::raft::Leader>(replica->raft().role()).has_waiting_reads());
             });
         }
         return may;

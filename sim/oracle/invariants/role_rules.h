@@ -79,7 +79,7 @@ private:
         bool const is_needed = raft.configuration().is_voter(member(e.node)) ||
                                (changed > raft.anchor() && former != LogIndex{} &&
                                 e.log().members(former).is_voter(member(e.node)));
-        // The rules for progress believe Election::is_fenced(), so this one must not.
+        // The rules for progress believe Raft::is_fenced(), so this one must not.
         auto const order = e.model.forced.upper_bound(raft.log().last_term());
         bool const is_fenced = order != e.model.forced.end() && order->first <= raft.term();
         require("R26.passive", !is_needed || !raft.ballot().can_vote() || is_fenced, e.node,

@@ -43,10 +43,10 @@ TEST_CASE("wal space: the next segment is allocated while half of this one is fr
 TEST_CASE("wal space: without a next segment the rest is reserved for necessary entries", "[wal]") {
     FullDisk bench;
 
-    CHECK(bench.log().space().is_short());
+    CHECK(bench.log().is_short_of_space());
     CHECK_FALSE(bench.log().failed());
-    CHECK(bench.log().space().has_room_for(1, 100));
-    CHECK_FALSE(bench.log().space().has_room_for(1, 1000));
+    CHECK(bench.log().has_room_for(1, 100));
+    CHECK_FALSE(bench.log().has_room_for(1, 1000));
     bench.promise(bench.append_group(), 1);
     std::uint64_t const number = bench.log().store(HardState{Term{7}, BrokerId{2}});
     bench.promise(Requirement{.hard_state_number = number}, 2);
@@ -62,12 +62,12 @@ TEST_CASE("wal space: entries that do not fit wait until there is space", "[wal]
 
     bench.later();
     CHECK(bench.opened().empty());
-    CHECK(bench.log().space().is_short());
+    CHECK(bench.log().is_short_of_space());
     bench.disk.full = false;
     bench.later();
 
     CHECK(bench.opened() == Numbers{1});
-    CHECK_FALSE(bench.log().space().is_short());
+    CHECK_FALSE(bench.log().is_short_of_space());
     CHECK(bench.probes.count(Probe::space_short) == 1);
     CHECK(bench.probes.count(Probe::space_back) == 1);
     CHECK(bench.restart().entries.size() == 2);
@@ -88,13 +88,13 @@ TEST_CASE("wal space: a failure to create a segment for lack of space does not e
     }
     bench.complete(refused, DiskOutcome::no_space);
     bench.settle();
-    CHECK(bench.log().space().is_short());
+    CHECK(bench.log().is_short_of_space());
     CHECK(bench.opened().empty());
     bench.now = bench.now + 100_ms;
     bench.log().finish_step(bench.now);
     bench.settle();
 
-    CHECK_FALSE(bench.log().space().is_short());
+    CHECK_FALSE(bench.log().is_short_of_space());
     CHECK(bench.opened() == Numbers{1});
     CHECK(bench.restart().entries.size() == 2);
 }
@@ -105,16 +105,16 @@ TEST_CASE("wal space: a write into allocated space may lack space, too, and is r
     bench.complete(Kind::write, DiskOutcome::no_space);
     bench.promise(bench.append_group(), 2);
     bench.settle();
-    CHECK(bench.log().space().is_short());
-    CHECK_FALSE(bench.log().space().has_room_for(1, 1));
+    CHECK(bench.log().is_short_of_space());
+    CHECK_FALSE(bench.log().has_room_for(1, 1));
     CHECK(bench.opened().empty());
 
     bench.now = bench.now + 100_ms;
     bench.log().finish_step(bench.now);
     bench.settle();
 
-    CHECK_FALSE(bench.log().space().is_short());
-    CHECK(bench.log().space().has_room_for(1, 1));
+    CHECK_FALSE(bench.log().is_short_of_space());
+    CHECK(bench.log().has_room_for(1, 1));
     CHECK(bench.opened() == Numbers{1, 2});
     CHECK(bench.restart().entries.size() == 2);
 }
@@ -127,7 +127,7 @@ TEST_CASE("wal space: after a sync without space the log writes everything again
     bench.complete(Kind::sync, DiskOutcome::no_space);
     bench.settle();
     CHECK_FALSE(bench.log().failed());
-    CHECK(bench.log().space().is_short());
+    CHECK(bench.log().is_short_of_space());
     CHECK(bench.opened().empty());
 
     for (DiskOutcome const outcome : {DiskOutcome::no_space, DiskOutcome::ok}) {
@@ -137,13 +137,13 @@ TEST_CASE("wal space: after a sync without space the log writes everything again
         REQUIRE(bench.disk.count(Kind::write) == 2);
         bench.complete(Kind::write);
         bench.complete(Kind::write);
-        CHECK(bench.log().space().is_short());  // only a sync shows that there is space
+        CHECK(bench.log().is_short_of_space());  // only a sync shows that there is space
         CHECK(bench.opened().empty());
         bench.complete(Kind::sync, outcome);
     }
     bench.settle();
 
-    CHECK_FALSE(bench.log().space().is_short());
+    CHECK_FALSE(bench.log().is_short_of_space());
     CHECK(bench.opened() == Numbers{1, 2});
     CHECK(bench.restart().entries.size() == 2);
 }
@@ -188,7 +188,7 @@ TEST_CASE("wal space: term and vote wait for space in their slot", "[wal]") {
     bench.log().store(HardState{Term{8}, BrokerId{3}});
     bench.promise(Requirement{.hard_state_number = first + 1}, 2);
     CHECK(bench.disk.pending().empty());
-    CHECK(bench.log().space().is_short());
+    CHECK(bench.log().is_short_of_space());
     CHECK_FALSE(bench.log().idle());
     CHECK(bench.opened().empty());
 
@@ -196,7 +196,7 @@ TEST_CASE("wal space: term and vote wait for space in their slot", "[wal]") {
     bench.log().finish_step(bench.now);
     bench.settle();
 
-    CHECK_FALSE(bench.log().space().is_short());
+    CHECK_FALSE(bench.log().is_short_of_space());
     CHECK(bench.opened() == Numbers{1, 2});
     CHECK(bench.restart().hard_state == HardState{Term{8}, BrokerId{3}});
 }
@@ -223,7 +223,7 @@ TEST_CASE("wal space: compaction waits for space too", "[wal]") {
     bench.log().compact(Base{LogIndex{1}, Term{1}, false, Bytes(10)});
     bench.settle();
     CHECK(bench.log().compacting());
-    CHECK(bench.log().space().is_short());
+    CHECK(bench.log().is_short_of_space());
     bench.disk.full = false;
     bench.now = bench.now + 100_ms;
     bench.log().finish_step(bench.now);
@@ -336,7 +336,7 @@ TEST_CASE("wal space: waiting entries borrow from the reserve, all of them or no
     CHECK(bench.probes.count(Probe::space_back) == 0);  // so the broker accepts no further record
     bench.disk.full = false;
     bench.later();
-    CHECK_FALSE(bench.log().space().is_short());
+    CHECK_FALSE(bench.log().is_short_of_space());
     CHECK(bench.restart().entries.size() == 3);
 }
 
@@ -351,7 +351,7 @@ TEST_CASE("wal space: a small segment replaces the last one once a base covers i
     }
 
     CHECK_FALSE(bench.disk.read_all("p0-0000000000000001.log"));
-    CHECK_FALSE(bench.log().space().is_short());
+    CHECK_FALSE(bench.log().is_short_of_space());
     bench.append_group();
     bench.settle();
     bench.disk.full = false;
