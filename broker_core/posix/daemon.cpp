@@ -7,6 +7,7 @@
 #include "broker_core/posix/make_directory.h"
 #include "broker_core/server/data_directory.h"
 
+#include <csignal>
 #include <random>
 
 namespace broker::posix {
@@ -53,6 +54,7 @@ void warn(const DaemonConfig& config, const SocketNetwork& network, Log& log) {
 }  // namespace
 
 int serve(const DaemonConfig& config) {
+    mask_stop_signals(SIG_BLOCK);
     StderrLog log{config.id};
     if (config.new_disk != server::NewDisk::refuse) {
         if (Result<void> const made = make_directory(config.directory); !made) {

@@ -22,9 +22,9 @@ public:
     [[nodiscard]] std::uint64_t limit() const { return limit_; }
     /// For these files, the ports and the other brokers.
     [[nodiscard]] std::uint64_t reserved(std::uint64_t files) const { return fixed_ + files; }
-    /// Returns at least 32, even if the reserve exceeds the limit.
+    /// Returns at least 24, even if the reserve exceeds the limit.
     [[nodiscard]] std::uint64_t for_connections(std::uint64_t files) const {
-        constexpr std::uint64_t least = 32;
+        constexpr std::uint64_t least = 24;
         return limit_ > reserved(files) + least ? limit_ - reserved(files) : least;
     }
 

@@ -62,6 +62,9 @@ public:
           peers_{devices.peers},
           watch_{devices.watch},
           descriptors_{devices.peers.size()} {}
+    EventLoop(const EventLoop&) = delete;
+    EventLoop& operator=(const EventLoop&) = delete;
+    ~EventLoop() { mask_stop_signals(SIG_BLOCK); }
 
     int run(const server::ServerConfig& config) {
         add_stop_signals(signals_);
@@ -87,6 +90,7 @@ public:
                     std::_Exit(exit_clean);
                 }
             });
+            mask_stop_signals(SIG_UNBLOCK);
             return server::start_server(config,
                                         {disk_, disk_.queue(), network_, log_, instant_now});
         }();
@@ -259,6 +263,15 @@ private:
 };
 
 }  // namespace
+
+void mask_stop_signals(int how) {
+    sigset_t stops;
+    sigemptyset(&stops);
+    for (int const number : {SIGTERM, SIGINT, SIGHUP}) {
+        sigaddset(&stops, number);
+    }
+    ::pthread_sigmask(how, &stops, nullptr);
+}
 
 int run_event_loop(const server::ServerConfig& config, const Devices& devices) {
     return EventLoop{devices}.run(config);

@@ -24,6 +24,9 @@ struct Devices {
     WatchFile* watch;                   // nullptr: none
 };
 
+/// how: SIG_BLOCK or SIG_UNBLOCK. A blocked request to stop waits until run_event_loop() takes it.
+void mask_stop_signals(int how);
+
 /// Starts the server and steps it until it is over. Returns the exit code of the process. Throws
 /// PageLost.
 int run_event_loop(const server::ServerConfig& config, const Devices& devices);

@@ -373,6 +373,7 @@ void SocketNetwork::send_out() {
         if (connection.closing && !stream.has_output()) {
             stream.close();
             connections_.erase(at);
+            short_of_descriptors_ = connections_.size() >= connections_max_;
             memory_.forget(id);
             continue;
         }

@@ -104,7 +104,7 @@ class TestRecorder:
         with open(self.history, "wb") as history:
             return cleanup.enter_context(subprocess.Popen(
                 [self.python, "-Bc", textwrap.dedent(prelude) + textwrap.dedent(script)],
-                cwd=ROOT / "reports", text=True, stdin=subprocess.PIPE,
+                cwd=ROOT / "reports/import", text=True, stdin=subprocess.PIPE,
                 stdout=history, stderr=subprocess.PIPE, env={**os.environ, "PYTHONUNBUFFERED": ""}))
 
     def test_log_begins_again(self, cleanup):

@@ -258,4 +258,4 @@ class TestNoDescriptors:
                                  patience=300)  # the syncs of 70 partitions run one by one
 
             assert [sorted(ids.split(",")) for ids in moved.split()] == [["1", "2"]] * 70
-            assert cluster.end(2) == 0
+            assert cluster.end(2) == 0, cluster.said(2)

@@ -77,6 +77,10 @@ public:
         if (child == 0) {
             int const file = ::open(log.c_str(), O_WRONLY | O_CREAT | O_APPEND, 0644);
             ::dup2(file, STDERR_FILENO);
+            sigset_t blocked;  // as `live` starts it
+            sigemptyset(&blocked);
+            sigaddset(&blocked, SIGTERM);
+            ::sigprocmask(SIG_BLOCK, &blocked, nullptr);
             ::execv(arguments[0], arguments.data());
             ::_exit(127);
         }
