@@ -131,7 +131,7 @@ ExitCode supervise(const std::function<ExitCode()>& work, const OnHang& on_hang,
 
 int run_executable(const std::string& path, const std::vector<std::string>& arguments) {
     SignalRelay relay;
-    Subprocess child{other_build(path, arguments), {}};
+    Subprocess child{other_build(path, arguments), {.inherits_descriptors = true}};
     while (!child.try_wait()) {
         relay.relay_to(child);
     }

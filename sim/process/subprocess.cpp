@@ -25,6 +25,13 @@ void close_descriptor(int& descriptor) {
 /// While it exists, signals stay pending, so that a child can first set up how it handles them.
 struct Birth {
     explicit Birth(const SubprocessOptions& wanted) : options{wanted} {
+        // GLib resets these, so that a child would not outlive its terminal under nohup.
+        for (int const number : {SIGHUP, SIGINT, SIGTERM, SIGPIPE}) {
+            if (struct sigaction own{};
+                sigaction(number, nullptr, &own) == 0 && own.sa_handler == SIG_IGN) {
+                ignored.push_back(number);
+            }
+        }
         sigset_t all;
         sigfillset(&all);
         pthread_sigmask(SIG_BLOCK, &all, &mask);
@@ -49,7 +56,7 @@ struct Birth {
         if (options.errors == SubprocessOptions::Errors::with_output) {
             dup2(STDOUT_FILENO, STDERR_FILENO);
         }
-        for (int const number : options.ignored_signals) {
+        for (int const number : ignored) {
             std::signal(number, SIG_IGN);
         }
         for (int const number : {SIGINT, SIGTERM, SIGCHLD}) {
@@ -62,6 +69,7 @@ struct Birth {
     }
 
     const SubprocessOptions& options;
+    std::vector<int> ignored = options.ignored_signals;
     pid_t parent = getpid();
     sigset_t mask{};
 };
@@ -95,6 +103,7 @@ Subprocess::Subprocess(const Program& program, const SubprocessOptions& options)
     auto const flags = static_cast<GSpawnFlags>(
         G_SPAWN_DO_NOT_REAP_CHILD | G_SPAWN_SEARCH_PATH | G_SPAWN_FILE_AND_ARGV_ZERO |
         G_SPAWN_CLOEXEC_PIPES |
+        (options.inherits_descriptors ? G_SPAWN_LEAVE_DESCRIPTORS_OPEN : 0) |
         (options.input == Input::inherited ? G_SPAWN_CHILD_INHERITS_STDIN : 0));
     const int* const passed = &program.passed_descriptor;
     Birth birth{options};

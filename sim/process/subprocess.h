@@ -56,6 +56,7 @@ struct SubprocessOptions {
     /// the parent's blocked signals, except SIGINT, SIGTERM and SIGCHLD.
     std::vector<int> ignored_signals;
     std::vector<int> blocked_signals;
+    bool inherits_descriptors = false;  // for a program whose arguments may name /dev/fd/N
 };
 
 class Subprocess {

@@ -134,6 +134,23 @@ TEST_CASE("subprocess: killing a session's leader kills what it has started", "[
     CHECK(all_output(child).empty());
 }
 
+TEST_CASE("subprocess: a child ignores SIGHUP if this process does, as under nohup", "[sim]") {
+    auto* const before = std::signal(SIGHUP, SIG_IGN);
+    Captured const captured = run_captured({"sh", "-c", "kill -HUP $$"});
+    std::signal(SIGHUP, before);
+
+    CHECK(captured.code == 0);
+}
+
+TEST_CASE("subprocess: a child has further descriptors only on request", "[sim]") {
+    int const file = ::dup(STDERR_FILENO);
+    Program const looks = shell("test -e /dev/fd/" + std::to_string(file));
+
+    CHECK(Subprocess{looks, {.inherits_descriptors = true}}.wait().exited_with(0));
+    CHECK(Subprocess{looks, {}}.wait().exited_with(1));
+    ::close(file);
+}
+
 TEST_CASE("run_captured: it keeps more output than a pipe holds", "[sim]") {
     Captured const captured = run_captured({"sh", "-c", "head -c 300000 /dev/zero; exit 4"});
 
