@@ -11,6 +11,7 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
+#include <span>
 #include <unordered_map>
 
 namespace brokersim {
@@ -176,15 +177,21 @@ std::string folded(std::string_view text) {
     if (g_utf8_validate(letters.c_str(), -1, nullptr) == 0) {
         return letters;
     }
-    std::string const apart = taken(g_utf8_normalize(
-        taken(g_utf8_casefold(letters.c_str(), -1)).c_str(), -1, G_NORMALIZE_NFKD));
+    std::string const lower = taken(g_utf8_casefold(letters.c_str(), -1));
     letters.clear();
-    for (const char* at = apart.c_str(); *at != '\0'; at = g_utf8_next_char(at)) {
-        gunichar const code = g_utf8_get_char(at);
-        if (g_unichar_isspace(code)) {
-            letters += letters.empty() || letters.ends_with(' ') ? "" : " ";
-        } else if (!g_unichar_ismark(code) && g_unichar_type(code) != G_UNICODE_FORMAT) {
-            letters.append(at, static_cast<std::size_t>(g_utf8_next_char(at) - at));
+    for (const char* at = lower.c_str(); *at != '\0'; at = g_utf8_next_char(at)) {
+        // One by one, because g_utf8_normalize() sorts marks in quadratic time.
+        std::array<gunichar, G_UNICHAR_MAX_DECOMPOSITION_LENGTH> parts;
+        gsize const count =
+            g_unichar_fully_decompose(g_utf8_get_char(at), 1, parts.data(), parts.size());
+        for (gunichar const code : std::span{parts}.first(count)) {
+            if (g_unichar_isspace(code)) {
+                letters += letters.empty() || letters.ends_with(' ') ? "" : " ";
+            } else if (!g_unichar_ismark(code) && g_unichar_type(code) != G_UNICODE_FORMAT) {
+                std::array<char, 6> bytes;
+                letters.append(bytes.data(),
+                               static_cast<std::size_t>(g_unichar_to_utf8(code, bytes.data())));
+            }
         }
     }
     letters.erase(letters.find_last_not_of(" .") + 1);

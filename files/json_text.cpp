@@ -8,6 +8,9 @@
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
+#include <optional>
+#include <set>
+#include <vector>
 
 namespace brokersim {
 namespace {
@@ -80,7 +83,26 @@ std::expected<Json, JsonMistake> parse_json(std::string_view text) {
 }
 
 std::expected<std::string, JsonMistake> compact_json(std::string_view text) {
-    return parse_json(text).transform([](const Json& value) { return value.dump(); });
+    auto const read = parse_json(text);
+    if (!read) {
+        return std::unexpected{read.error()};
+    }
+    std::vector<std::set<std::string>> keys;  // of each open object, by depth
+    std::optional<std::string> twice;
+    auto const note = [&](int depth, Json::parse_event_t event, const Json& key) {
+        keys.resize(static_cast<std::size_t>(depth) + 1);
+        if (event == Json::parse_event_t::key &&
+            !keys.back().insert(key.get<std::string>()).second) {
+            twice = key.get<std::string>();
+        }
+        return false;
+    };
+    std::ignore = Json::parse(text, note, false, true);
+    if (twice) {
+        return std::unexpected{
+            JsonMistake{0, fmt::format("'{}' stands twice in one object", *twice)}};
+    }
+    return read->dump();
 }
 
 std::string blank_comments(std::string_view text) {

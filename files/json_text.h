@@ -29,7 +29,7 @@ inline constexpr std::size_t json_members_max = 20'000;  // of one object
 
 /// Reads one JSON value within these limits.
 std::expected<nlohmann::ordered_json, JsonMistake> parse_json(std::string_view text);
-/// The same value without blanks and comments, for sources that do without nlohmann/json.hpp.
+/// The same value without blanks and comments. Refuses a key that stands twice, since one would go.
 std::expected<std::string, JsonMistake> compact_json(std::string_view text);
 
 /// The text with blanks in place of its comments, for edits by position.

@@ -3,6 +3,9 @@
 
 #include "files/glib.h"
 #include "files/output.h"
+#include "files/text_input.h"
+
+#include <climits>
 
 #include <cerrno>
 #include <cstdio>
@@ -45,20 +48,44 @@ bool put(std::FILE* file, std::string_view content) {
            std::fflush(file) == 0;
 }
 
-/// Reserves the space first, so that a full disk changes nothing.
-Written write_in_place(const std::string& path, const struct stat& old, std::string_view content) {
-    bool const is_regular = S_ISREG(old.st_mode);
-    std::FILE* const file = std::fopen(path.c_str(), is_regular ? "r+e" : "we");
+Written write_through(const std::string& path, std::string_view content) {
+    std::FILE* const file = std::fopen(path.c_str(), "we");
     if (file == nullptr) {
         return failed(errno);
     }
-    off_t const size = std::ssize(content);
-    int error = is_regular && size > 0 ? posix_fallocate(fileno(file), 0, size) : 0;
-    if (is_regular && ftruncate(fileno(file), error == 0 ? size : old.st_size) != 0) {
-        error = errno;
+    int const error = put(file, content) ? 0 : errno;
+    return std::fclose(file) == 0 && error == 0 ? Written{} : failed(error != 0 ? error : errno);
+}
+
+/// Reserves the space first, and writes the old content back after a failure.
+Written overwrite(const std::string& path, std::string_view content) {
+    auto const old = read_bytes(path);
+    int const file = old ? ::open(path.c_str(), O_WRONLY | O_CLOEXEC) : -1;
+    if (file < 0) {
+        return old ? failed(errno) : std::unexpected{old.error()};
     }
-    error = error != 0 || put(file, content) ? error : errno;
-    error = std::fclose(file) == 0 || error != 0 ? error : errno;
+    std::size_t changed = 0;
+    auto const store = [&](std::string_view text, off_t size) {
+        changed = 0;
+        for (ssize_t took = 0; changed < text.size(); changed += static_cast<std::size_t>(took)) {
+            took = pwrite(file, &text[changed], text.size() - changed, static_cast<off_t>(changed));
+            if (took < 0) {
+                return errno;
+            }
+        }
+        return ftruncate(file, size) == 0 && fsync(file) == 0 ? 0 : errno;
+    };
+    int error = content.size() > old->size() ? posix_fallocate(file, 0, std::ssize(content)) : 0;
+    error = error != 0 ? error : store(content, std::ssize(content));
+    // After a whole write the end may be gone, too.
+    std::string_view const lost =
+        std::string_view{*old}.substr(0, changed < content.size() ? changed : old->size());
+    bool const is_lost = error != 0 && store(lost, std::ssize(*old)) != 0;
+    ::close(file);
+    if (is_lost) {
+        return std::unexpected{failed(error).error() +
+                               "; its old content could not be written back"};
+    }
     return error == 0 ? Written{} : failed(error);
 }
 
@@ -66,8 +93,8 @@ Written write_in_place(const std::string& path, const struct stat& old, std::str
 bool is_replaceable(const std::string& target, const struct stat& old) {
     struct statx place{};
     statx(AT_FDCWD, target.c_str(), 0, 0, &place);
-    return S_ISREG(old.st_mode) && old.st_nlink == 1 && old.st_uid == geteuid() &&
-           old.st_gid == getegid() && (place.stx_attributes & STATX_ATTR_MOUNT_ROOT) == 0 &&
+    return old.st_nlink == 1 && old.st_uid == geteuid() && old.st_gid == getegid() &&
+           (place.stx_attributes & STATX_ATTR_MOUNT_ROOT) == 0 &&
            access(target.c_str(), W_OK) == 0 &&
            access(fs::absolute(target).parent_path().c_str(), W_OK) == 0;
 }
@@ -77,6 +104,9 @@ bool is_replaceable(const std::string& target, const struct stat& old) {
 std::expected<void, std::string> write_file(const std::string& path, std::string_view content) {
     struct stat old{};
     bool const exists = stat(path.c_str(), &old) == 0;
+    if (!exists && errno != ENOENT && path != standard_output) {
+        return failed(errno);
+    }
     // To replace the file of a standard stream would send its rest to a file without a name.
     if (path == standard_output || (exists && is_file_of(stdout, old))) {
         print_bytes(content);
@@ -87,8 +117,13 @@ std::expected<void, std::string> write_file(const std::string& path, std::string
         return put(stderr, content) ? Written{} : failed(errno);
     }
     std::string const target = target_of(path);
-    if (exists && !is_replaceable(target, old)) {
-        return write_in_place(path, old, content);
+    // GLib appends to the name.
+    bool const has_room = fs::path{target}.filename().native().size() < NAME_MAX - sizeof ".XXXXXX";
+    if (exists ? !S_ISREG(old.st_mode) : !has_room) {
+        return write_through(path, content);
+    }
+    if (exists && !(has_room && is_replaceable(target, old))) {
+        return overwrite(path, content);
     }
     // An old file is synced before the rename, so that a power loss cannot leave it empty.
     auto const flags = static_cast<GFileSetContentsFlags>(G_FILE_SET_CONTENTS_CONSISTENT |

@@ -76,6 +76,30 @@ TEST_CASE("write: on a full disk the old content stays whole, and nothing lies b
     CHECK((!shared || read_bytes(folder / "other name") == old_text));
 }
 
+TEST_CASE("write: a failure in the middle of a shared file is undone", "[files]") {
+    WorkFolder const folder;
+    std::string const path = folder / "own.json";
+    REQUIRE(write_file(path, new_text).has_value());
+    fs::create_hard_link(path, folder / "other name");
+    {
+        SmallFiles const full{1'000};
+        CHECK(write_file(path, old_text).error() == "File too large");
+    }
+    CHECK((read_bytes(path) == new_text));
+}
+
+TEST_CASE("write: the longest name is written, and a loop of links is not", "[files]") {
+    WorkFolder const folder;
+    std::string const longest = folder / std::string(255, 'n').c_str();
+    for (const std::string& text : {new_text, old_text}) {
+        CHECK(write_file(longest, text).has_value());
+        CHECK((read_bytes(longest) == text));
+    }
+    fs::create_symlink("loop", folder / "loop");
+    CHECK_FALSE(write_file(folder / "loop", "x"));
+    CHECK(fs::is_symlink(folder / "loop"));
+}
+
 TEST_CASE("write: links stay links, and the mode stays", "[files]") {
     WorkFolder const folder;
     std::string const path = folder / "real";

@@ -200,6 +200,8 @@ TEST_CASE("check: malformed lines are rejected with their position", "[check][hi
          "stdin:2: a record must be"},
         {head + R"({"process":1,"type":"ok","f":"send","type":"info",)" + mop + "}",
          "stdin:2: 'type' stands twice in one object"},
+        {head + R"({"process":1,"type":"ok","f":"send","type":"info",)" + mop + "} // comment",
+         "stdin:2: 'type' stands twice in one object"},
         {head + R"({"process":1,"type":"ok","f":"send","mops":[{"f":"send","key":"k:\"",)"
                 R"("value":"a","value":"b"}]})",
          "stdin:2: 'value' stands twice in one object"},
