@@ -3,8 +3,10 @@
 
 #include "broker_core/base/check.h"
 #include "broker_core/base/hash.h"
+#include "sim/devices/shared_bytes.h"
 
 #include <algorithm>
+#include <array>
 
 namespace brokersim::enumeration {
 
@@ -45,47 +47,20 @@ void apply_name(Names& names, const NameOp& op) {
 }
 
 std::uint64_t sector_hash(ByteSpan sector, std::uint64_t number) {
-    // Four independent lanes, so that the processor can overlap the multiplications.
-    std::uint64_t lanes[4] = {number + 1, 3, 5, 7};
-    std::uint64_t any = 0;
-    std::size_t at = 0;
-    for (; at + 32 <= sector.size(); at += 32) {
-#pragma GCC unroll 4  // keeps the lanes in registers
-        for (std::size_t lane = 0; lane < 4; ++lane) {
-            auto const word = broker::load_le<std::uint64_t>(sector.data() + at + 8 * lane);
-            any |= word;
-            lanes[lane] = broker::fold64(lanes[lane], word);
-        }
+    // A partial last sector reads as if it ended with zeros.
+    std::array<std::byte, sector_bytes> whole;
+    if (sector.size() < sector_bytes) {
+        std::fill(std::ranges::copy(sector, whole.begin()).out, whole.end(), std::byte{0});
+        sector = whole;
     }
-    for (; at < sector.size(); ++at) {
-        auto const byte = static_cast<std::uint64_t>(sector[at]);
-        any |= byte;
-        if (byte != 0) {  // zeros after the end do not change the hash
-            lanes[at % 4] = broker::fold64(lanes[at % 4], (byte << 16U) | (at + 1));
-        }
-    }
-    if (any == 0) {
-        return 0;
-    }
-    std::uint64_t state = lanes[0];
-    for (std::size_t lane = 1; lane < 4; ++lane) {
-        state = broker::fold64(state, lanes[lane]);
-    }
-    return broker::mix64(state);
+    return is_zero(sector) ? 0 : broker::mix64(broker::fold64(broker::hash_bytes(sector), number));
 }
 
 std::uint64_t content_hash(ByteSpan content) {
     std::uint64_t sum = 0;
-    std::byte last[sector_bytes];
     for (std::uint64_t at = 0; at < content.size(); at += sector_bytes) {
         std::size_t const length = std::min<std::size_t>(sector_bytes, content.size() - at);
-        ByteSpan sector = content.subspan(at, length);
-        if (length < sector_bytes) {
-            // A partial last sector reads as if it ended with zeros.
-            std::fill(std::copy(sector.begin(), sector.end(), last), std::end(last), std::byte{0});
-            sector = last;
-        }
-        sum += sector_hash(sector, at / sector_bytes);
+        sum += sector_hash(content.subspan(at, length), at / sector_bytes);
     }
     return sum;
 }
