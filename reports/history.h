@@ -431,8 +431,6 @@ public:
     /// Reserves room for that many sends and records read, so that recording them does not
     /// allocate.
     void reserve(std::size_t sends, std::size_t records);
-    /// Removes all ops, which ends every series; keeps names, config and the memory.
-    void clear_ops();
 
 private:
     /// Delta-encoded SendFields: the sends of a producer mostly differ only in their sequence.

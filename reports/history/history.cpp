@@ -304,24 +304,4 @@ void History::reserve(std::size_t sends, std::size_t records) {
     records_.reserve(records);
 }
 
-void History::clear_ops() {
-    ops_.clear();
-    sends_.clear();
-    stored_fields_.clear();
-    fields_.clear();
-    parts_.clear();
-    latest_fields_.clear();
-    empty_part_ = none;
-    records_.clear();
-    offsets_.clear();
-    lists_.clear();
-    drains_.clear();
-    facts_.clear();
-    entries_.clear();
-    key_offsets_.clear();
-    memberships_.clear();
-    record_keys_.clear();
-    counted_.clear();
-}
-
 }  // namespace brokersim::reports

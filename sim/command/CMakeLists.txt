@@ -21,6 +21,7 @@ function(brokersim_program_code name)
     # A run allocates a few small blocks for each event. Sanitizers bring their own allocator.
     # libstdc++ comes first, because mimalloc's operator new aborts instead of throwing bad_alloc.
     if(NOT CMAKE_CXX_FLAGS MATCHES "-fsanitize")
+        target_sources(${name} PRIVATE allocator.cpp)
         target_link_libraries(${name} PUBLIC stdc++ ${MIMALLOC_LIBRARY})
     endif()
     brokersim_compile_fast(${name})

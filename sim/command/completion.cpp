@@ -1,4 +1,5 @@
-// Collects commands and options in one table and renders it for bash, zsh and fish.
+// Collects commands and options in one table and renders it for bash, zsh and fish, which CLI11 2.1
+// cannot do.
 #include "scenarios/src/format/library.h"
 #include "sim/command/command_line.h"
 #include "sim/process/print.h"

@@ -1,5 +1,5 @@
 # brokersim as its users run it.
-brokersim_pytest(TARGETS brokersim brokersim-search systems)
+brokersim_pytest(TARGETS brokersim brokersim-run brokersim-search systems)
 
 # The canaries have tests of their own. The scenarios of the incident plant bugs, too.
 file(GLOB scenario_folders RELATIVE ${PROJECT_SOURCE_DIR} CONFIGURE_DEPENDS

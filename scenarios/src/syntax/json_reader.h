@@ -1,4 +1,5 @@
-// A JSON tree in which every key and value has its line, column and length.
+// A JSON tree in which every key and value has its line, column and length. It is built here
+// because nlohmann's own tree has no positions.
 //
 // The reader is strict: duplicate keys, more than 1 MiB, nesting deeper than 32, invalid UTF-8 and
 // numbers out of range are errors with a position. It never throws, and its run time is linear in
