@@ -18,9 +18,8 @@ inline std::string taken(char* text) {
 inline std::string converted(std::string_view text, const char* from, const char* to,
                              gsize* used = nullptr) {
     gsize size = 0;
-    // NOLINTNEXTLINE(bugprone-suspicious-stringview-data-usage): the size is passed
-    g_autofree char* made =
-        g_convert(text.data(), std::ssize(text), to, from, used, &size, nullptr);
+    g_autofree char* made = g_convert(text.empty() ? "" : &text.front(), std::ssize(text), to, from,
+                                      used, &size, nullptr);
     return made == nullptr ? "" : std::string{made, size};
 }
 

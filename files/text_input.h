@@ -13,7 +13,7 @@
 #include <string>
 #include <string_view>
 
-struct gzFile_s;
+struct gzFile_s;  // NOLINT(readability-identifier-naming): of zlib
 
 namespace brokersim {
 

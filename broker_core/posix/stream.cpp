@@ -1,6 +1,7 @@
 // Calls Asio without exceptions, and gives its errors their meaning.
 #include "broker_core/posix/stream.h"
 
+// NOLINTBEGIN(bugprone-unused-return-value): Asio also returns the error that it sets
 namespace broker::posix {
 namespace {
 
@@ -97,3 +98,4 @@ void Stream::abort() {
 }
 
 }  // namespace broker::posix
+// NOLINTEND(bugprone-unused-return-value)

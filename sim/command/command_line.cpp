@@ -12,6 +12,8 @@
 #include "sim/harness/scenario_files.h"
 #include "sim/harness/temporary_file.h"
 
+#include <fmt/format.h>
+
 #include <charconv>
 #include <csignal>
 #include <filesystem>

@@ -295,7 +295,7 @@ ForeignBrokers::~ForeignBrokers() {
     for (std::uint32_t broker = 0; broker < states_.size(); ++broker) {
         try {
             restore(broker);
-        } catch (const LiveError& error) {
+        } catch (const std::exception& error) {
             say(fmt::format("brokersim: broker {} is left as it is: {}\n", brokers_[broker].id,
                             error.what()));
         }

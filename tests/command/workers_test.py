@@ -1,5 +1,6 @@
 """Campaigns whose worker processes crash, hang, are suspended, or disagree."""
 
+import json
 import os
 import shutil
 import signal
@@ -80,7 +81,13 @@ def test_broken_workers(tmp_path):
         assert code == 0 and "trouble of the machine" in error and \
             summary(tmp_path / number.name)["seeds"] >= 40, \
             f"{number.name} is the machine's trouble, and the worker's chunk runs again: {error}"
-    small = campaign(tmp_path / "memory", "--seeds", 64, "--memory", 1, "-j", 1)
+    # A small run fits into what the allocator has mapped before the limit is set.
+    large = tmp_path / "large.json"
+    large.write_text(json.dumps({
+        "format": 1, "name": "large", "why": "Needs memory.", "expect": {"holds": ["safety"]},
+        "workload": {"messages": 400, "payload": "512KiB", "rate": "400/s"},
+        "tuning": {"broker.hot_buffer_bytes": "256MiB"}, "run": {"virtual_time": "2s"}}))
+    small = campaign(tmp_path / "memory", "--seeds", 4, "--memory", 1, "-j", 1, scenarios=(large,))
     assert small.returncode == 75, "no memory is no finding: 75"
 
 
