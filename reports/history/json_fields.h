@@ -24,7 +24,9 @@ struct Object : simdjson::dom::object {
 };
 
 [[nodiscard]] constexpr std::uint64_t filter_bit(std::string_view key) {
-    return key.empty() ? 1 : 1ULL << ((key.size() * 5 + static_cast<unsigned char>(key[0])) % 64);
+    // The usual keys of a send get different bits.
+    auto const letter = [key](std::size_t at) { return static_cast<unsigned char>(key[at]); };
+    return key.empty() ? 1 : 1ULL << ((key.size() * 17 + letter(0) + letter(key.size() / 2)) % 64);
 }
 
 /// The error message for an invalid line; thrown and caught inside the history reader.
