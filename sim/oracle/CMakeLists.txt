@@ -11,6 +11,12 @@ brokersim_library(brokersim_oracle brokersim::oracle
             post_mortem/wrong_answer.cpp
     LINK brokersim::clients broker::server)
 
+# The oracle itself, with the rules that look at hosts. A change of these compiles no checker again.
+brokersim_library(brokersim_cluster_rules brokersim::cluster_rules
+    SOURCES disk_drain.cpp group_progress.cpp host_rules.cpp oracle.cpp progress.cpp
+            settle_progress.cpp settlement.cpp standstill.cpp
+    LINK brokersim::oracle)
+
 # The table of rules names checkers by their classes, so stream.h includes every header.
 file(GLOB checkers RELATIVE ${PROJECT_SOURCE_DIR} CONFIGURE_DEPENDS invariants/*.h)
 list(TRANSFORM checkers REPLACE ".+" "#include \"\\0\"\n")

@@ -42,7 +42,7 @@ BUDGET(silence_ms, "L9.silent", milliseconds(tuning.raft.election_timeout),
 BUDGET(unserved_replies, "L9.starved", 16,
        "leads {1} and sends a lagging follower nothing, though it has answered {0} heartbeats")
 
-// Memory: invariants/backlog_counters.h and producer_expiry.h; sim/world/memory_rule.h. A single
+// Memory: invariants/backlog_counters.h and producer_expiry.h; host_rules.cpp. A single
 // request or batch may exceed a limit of bytes.
 BUDGET(admitted_bytes, "L8.admission", tuning.broker.admission_bytes,
        "has {0} bytes of batches in flight")
@@ -65,7 +65,7 @@ BUDGET(expired_producers, "L8.producers", tuning.broker.idle_producers,
 BUDGET(retired_producers, "L8.producers", tuning.broker.retired_producers,
        "keeps {0} retired producers of {1}")
 
-// Disk space: invariants/backlog_counters.h and retention_rules.h; sim/world/space_rule.h. Three
+// Disk space: invariants/backlog_counters.h and retention_rules.h; host_rules.cpp. Three
 // segments are the one in use, the next one, and one that is about to be removed.
 BUDGET(backlog_doublings, "L8.backlog", 1,
        "has seen {0} doublings of the deleted entries of {1} while a snapshot was due")
@@ -82,7 +82,7 @@ BUDGET(abandoned_files, "L8.files", 3,
 BUDGET(unused_bytes, "L8", 3 * tuning.wal.segment_bytes,  // for each partition
        "holds {0} bytes of disk space that it allocated and does not use")
 
-// The work of a whole run: sim/world/usual_events.h.
+// The work of a whole run: host_rules.cpp.
 BUDGET(elections, "L5", 1,  // for each timeout and transfer that may cause one
        "{1} had {0} leaders")
 BUDGET(snapshots_sent, "L5.snapshots", 1,  // for each broker and compaction, election or restart

@@ -31,7 +31,7 @@
 //                           entries again that it had held
 //   forgot its votes        no other voter may forget its votes in this run
 //   exceeded the budget     loss and standstill of everything on the disk are excused
-// Which partitions may stand still follows from this: sim/world/standstill.h. The judge, who sees
+// Which partitions may stand still follows from this: standstill.h. The judge, who sees
 // only the clients' history, learns of legal losses from Setting::declare_loss().
 #pragma once
 

@@ -1,5 +1,6 @@
-// ProgressWatch: progress during faults. Checks L6: a healthy majority of a partition's voters
-// keeps committing.
+// The watches of the rules in progress.h, which remember for how long conditions have held.
+//
+// ProgressWatch serves L6: a healthy majority of a partition's voters keeps committing.
 //
 // The rule holds for a set of brokers that stayed healthy throughout a window. They were up and
 // serving, with machines, disks and clocks that nothing slowed or stopped. The links among them
@@ -18,6 +19,7 @@
 
 #include "broker_core/base/ids.h"
 #include "broker_core/base/time.h"
+#include "broker_core/broker/node.h"
 #include "sim/devices/virtual_network.h"
 
 #include <algorithm>
@@ -224,6 +226,66 @@ private:
     std::optional<Time> lost_at_;
     Time next_look_;
     std::uint64_t windows_ = 0;
+};
+
+/// L7: how long a leader has led although only its own disk keeps entries from being stored.
+struct StallWatch {
+    broker::Term term;
+    broker::LogIndex stored;  // the end of its own log on its disk, as it believes
+    Lasting stalled;
+
+    /// should_leave: another entry waits for its disk, and a quorum of the others stores that one.
+    void look(broker::Term leads_in, broker::LogIndex stored_now, bool should_leave, Time now) {
+        if (leads_in != term || stored_now != stored) {
+            *this = {leads_in, stored_now, {}};  // its disk works, or it was elected again
+        }
+        stalled.look(should_leave, now);
+    }
+};
+
+/// L11: how long a broker has been in its graceful stop, and in the current phase of it. While
+/// admitted batches wait for replicas or for their group commit, only the whole stop is limited.
+class ShutdownWatch {
+public:
+    struct View {
+        std::uint32_t incarnation = 0;
+        broker::NodeState state = broker::NodeState::running;
+        bool is_delayed = false;     // by a fault: its steps or its timers
+        std::uint64_t disk_ops = 0;  // submitted so far
+        bool is_disk_busy = false;
+        bool has_open_batches = true;  // they wait for replicas, or for the window of their group
+    };
+    struct Windows {
+        Duration stop;
+        Duration handover;
+        Duration idle_disk;
+    };
+    enum class Overdue : std::uint8_t { no, stop, handover, idle_disk };
+
+    /// To be called only while the broker is stopping.
+    Overdue look(const View& view, const Windows& windows, Time now) {
+        using broker::NodeState;
+        bool const is_bound = !view.is_delayed && view.incarnation == last_.incarnation;
+        bool const drains = view.state == NodeState::stopping || view.state == NodeState::draining;
+        bool const needs_disk = view.state == NodeState::final_commit ||
+                                view.state == NodeState::syncing ||
+                                (drains && !view.has_open_batches);
+        bool const uses_disk = view.is_disk_busy || view.disk_ops != last_.disk_ops;
+        stop_.look(is_bound, now);
+        handover_.look(is_bound && view.state == NodeState::handover, now);
+        idle_disk_.look(is_bound && needs_disk && !uses_disk && view.state == last_.state, now);
+        last_ = view;
+        return idle_disk_.lasted(windows.idle_disk, now) ? Overdue::idle_disk
+               : handover_.lasted(windows.handover, now) ? Overdue::handover
+               : stop_.lasted(windows.stop, now)         ? Overdue::stop
+                                                         : Overdue::no;
+    }
+
+private:
+    View last_;
+    Lasting stop_;
+    Lasting handover_;
+    Lasting idle_disk_;
 };
 
 }  // namespace brokersim

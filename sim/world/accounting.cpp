@@ -7,8 +7,8 @@
 
 namespace brokersim {
 
-std::string imbalance(const Setting& setting, const RunChecks& checks, const ClientSet& clients) {
-    if (!checks.enabled()) {
+std::string imbalance(const Oracle& oracle, const ClientSet& clients) {
+    if (!oracle.enabled()) {
         return {};  // without the checks there are no counts to compare
     }
     std::vector<reports::ProcessId> unanswered;
@@ -17,11 +17,11 @@ std::string imbalance(const Setting& setting, const RunChecks& checks, const Cli
     for (std::uint32_t i = 0; i < clients.producers().size(); ++i) {
         told += clients.producers()[i]->counts().late_successes;
         implicit += clients.producers()[i]->counts().implicit_acks;
-        if (setting.config.producers[i].acks == ProducerAcks::none) {
-            unanswered.push_back(setting.recorder.process(i));
+        if (oracle.config.producers[i].acks == ProducerAcks::none) {
+            unanswered.push_back(oracle.recorder.process(i));
         }
     }
-    const reports::History& history = setting.recorder.history();
+    const reports::History& history = oracle.recorder.history();
     for (const reports::History::Op& op : history.ops()) {
         if (op.kind == reports::OpKind::send && op.type == reports::OpType::ok) {
             bool const asked =
@@ -37,15 +37,14 @@ std::string imbalance(const Setting& setting, const RunChecks& checks, const Cli
             continue;
         }
         std::uint64_t const read = std::uint64_t{drain.records.count} + drain.corrupt.count;
-        for (const broker::PartitionInfo& info : setting.topics.partitions()) {
+        for (const broker::PartitionInfo& info : oracle.topics.partitions()) {
             std::uint64_t const held =
-                setting.recorder.key(info.id.value()) != op.key
+                oracle.recorder.key(info.id.value()) != op.key
                     ? read
-                    : checks.model()[info.id].committed.records_between(drain.start, drain.hw);
+                    : oracle.model()[info.id].committed.records_between(drain.start, drain.hw);
             if (held != read) {
                 return fmt::format("W4: {} has {} committed records in [{}, {}); {} were read",
-                                   setting.topics.label(info.id), held, drain.start, drain.hw,
-                                   read);
+                                   oracle.topics.label(info.id), held, drain.start, drain.hw, read);
             }
         }
     }

@@ -13,6 +13,6 @@
 namespace brokersim {
 
 /// Describes the first cross-check that fails; empty if all hold.
-std::string imbalance(const Setting& setting, const RunChecks& checks, const ClientSet& clients);
+std::string imbalance(const Oracle& oracle, const ClientSet& clients);
 
 }  // namespace brokersim

@@ -29,21 +29,24 @@ std::string_view event_of(broker::FactKind kind) {
 }  // namespace
 
 Announcements::Announcements(const RunConfig& config, FaultEngine& faults, Workload& workload)
-    : faults_{faults}, workload_{workload} {
-    std::vector<std::string> names;
-    for (const Element& element : config.plan) {
-        if (element.trigger.kind == Trigger::Kind::when) {
-            names.push_back(element.trigger.event);
+    : faults_{faults}, workload_{workload}, seen_awaited_(config.brokers) {
+    auto const await = [&](const Trigger& trigger, bool waits_for_event) {
+        awaits_facts_ = awaits_facts_ || trigger.partition.has_value();
+        std::optional<broker::Probe> const probe =
+            waits_for_event ? broker::probe_named(trigger.event) : std::nullopt;
+        if (probe && !std::ranges::contains(awaited_, *probe)) {
+            awaited_.push_back(*probe);
         }
-        awaits_facts_ = awaits_facts_ || element.trigger.partition.has_value();
+        if (waits_for_event && trigger.event == rare_probe_event) {
+            seen_all_.resize(config.brokers);
+            rare_from_.resize(broker::probe_count);
+        }
+    };
+    for (const Element& element : config.plan) {
+        await(element.trigger, element.trigger.kind == Trigger::Kind::when);
     }
     for (const StepConfig& step : config.steps) {
-        names.push_back(step.trigger.event);
-        awaits_facts_ = awaits_facts_ || step.trigger.partition.has_value();
-    }
-    probes_.choose(names, config.brokers);
-    if (std::ranges::find(names, rare_probe_event) != names.end()) {
-        rare_probes_.emplace(config.brokers);
+        await(step.trigger, true);
     }
 }
 
@@ -53,14 +56,33 @@ void Announcements::tell(std::string_view event, std::uint32_t host, std::uint64
     workload_.on_event(event, host, times, of, partition);
 }
 
-void Announcements::poll_probes(const Host& host) {
-    look(host.index(), host.incarnation, host.node()->probes());
-}
-
 void Announcements::look(std::uint32_t host, std::uint32_t incarnation,
                          const broker::Probes& probes) {
-    probes_.look(host, incarnation, probes,
-                 [&](const std::string& name, std::uint64_t times) { tell(name, host, times); });
+    for (broker::Probe const probe : awaited_) {
+        std::uint64_t& seen =
+            seen_awaited_[host].of(incarnation).counts[static_cast<std::size_t>(probe)];
+        std::uint64_t const count = probes.count(probe);
+        if (std::uint64_t const times = count - std::exchange(seen, count); times > 0) {
+            tell(broker::name_of(probe), host, times);
+        }
+    }
+}
+
+void Announcements::tell_rare_probe(const Host& host, Time now) {
+    constexpr Duration quiet_time{500'000'000};
+    Seen& seen = seen_all_[host.index()].of(host.incarnation);
+    const broker::Probes& probes = host.node()->probes();
+    bool is_rare = false;
+    for (std::size_t i = 0; i < broker::probe_count; ++i) {
+        std::uint64_t const count = probes.count(static_cast<broker::Probe>(i));
+        if (count != seen.counts[i]) [[unlikely]] {
+            seen.counts[i] = count;
+            is_rare = std::exchange(rare_from_[i], now + quiet_time) <= now || is_rare;
+        }
+    }
+    if (is_rare) {
+        tell(rare_probe_event, host.index());
+    }
 }
 
 void Announcements::tell_facts(const Host& host) {

@@ -4,9 +4,6 @@
 #include "broker_core/broker/fate.h"
 #include "sim/faults/fault_engine.h"
 #include "sim/world/announcements.h"
-#include "sim/world/cluster.h"
-#include "sim/world/progress_rule.h"
-#include "sim/world/topic_lives.h"
 
 #include <algorithm>
 
@@ -32,14 +29,9 @@ void number_attempts(RequestTag& tag, std::uint32_t connection, std::uint64_t sl
 
 }  // namespace
 
-ClientSet::ClientSet(const Setting& setting, RunChecks& checks, const Cluster& cluster,
-                     const TopicLives& lives, const ProgressRule& progress, FaultEngine& faults,
-                     Announcements& announcements)
-    : KafkaClients{setting, [&faults](std::uint32_t element) { faults.mark_effective(element); }},
-      checks_{checks},
-      cluster_{cluster},
-      lives_{lives},
-      progress_{progress},
+ClientSet::ClientSet(Oracle& oracle, FaultEngine& faults, Announcements& announcements)
+    : KafkaClients{oracle, [&faults](std::uint32_t element) { faults.mark_effective(element); }},
+      oracle_{oracle},
       announcements_{announcements} {}
 
 // ---------------------------------------------------------------------------------------------
@@ -57,7 +49,7 @@ void ClientSet::on_response(const Work& work) {
     auto const maybe_declare_loss = [this](const AnswerTerms& terms) {
         broker::PartitionId const partition{terms.partition};
         if (terms.arrival_epoch >= 0 &&
-            checks_.model()[partition].is_superseded(terms.arrival_epoch)) {
+            oracle_.model()[partition].is_superseded(terms.arrival_epoch)) {
             setting_.declare_loss(partition);
         }
     };
@@ -84,29 +76,24 @@ void ClientSet::send(std::uint32_t connection, const RequestTag& tag, Bytes fram
     if (RequestTag* const noted = send_request(connection, tag, std::move(frame))) {
         number_attempts(*noted, connection,
                         setting_.network.connections().at(connection).asked - 1);
-        checks_.stream().on_request(*noted);
+        oracle_.stream().on_request(*noted);
     }
 }
 
 void ClientSet::close(std::uint32_t connection) {
     const Connection& given_up = setting_.network.connections().at(connection);
-    const Host& host = cluster_[given_up.broker];
+    const Host& host = oracle_.hosts[given_up.broker];
     // A stalled client may give up a request whose connection has long broken.
     if (given_up.reaches(host.incarnation) && given_up.known_to_broker && given_up.arrived > 0) {
         // A reassignment is stored before it is answered.
         bool const may_lack_space =
-            given_up.expected.front().kind == RequestKind::admin &&
-            trouble_of(*host.disk).refusals > host.process.trouble_before.refusals;
-        checks_.publish(
+            given_up.expected.front().kind == RequestKind::admin && host.met_full_disk();
+        oracle_.publish(
             ClientGaveUp{given_up, *host.node(),
-                         calm_since_ && progress_.is_healthy(host) ? *calm_since_ : Time::never(),
+                         calm_since_ && oracle_.is_healthy(host) ? *calm_since_ : Time::never(),
                          host.is_idle(setting_.now()) && !may_lack_space});
     }
     KafkaClients::close(connection);
-}
-
-bool ClientSet::was_deleted(std::uint32_t partition) const {
-    return lives_.was_deleted(broker::PartitionId{partition});
 }
 
 void ClientSet::happened(std::string_view event, std::uint32_t broker) {

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "sim/clients/kafka_clients.h"
-#include "sim/world/run_checks.h"
+#include "sim/oracle/oracle.h"
 
 #include <cstdint>
 #include <optional>
@@ -11,16 +11,11 @@
 namespace brokersim {
 
 class Announcements;
-class Cluster;
 class FaultEngine;
-class ProgressRule;
-class TopicLives;
 
 class ClientSet final : public KafkaClients {
 public:
-    ClientSet(const Setting& setting, RunChecks& checks, const Cluster& cluster,
-              const TopicLives& lives, const ProgressRule& progress, FaultEngine& faults,
-              Announcements& announcements);
+    ClientSet(Oracle& oracle, FaultEngine& faults, Announcements& announcements);
 
     void on_response(const Work& work);
     void on_created(std::uint32_t partition);
@@ -33,14 +28,13 @@ public:
     // ClientPort
     void send(std::uint32_t connection, const RequestTag& tag, Bytes frame) override;
     void close(std::uint32_t connection) override;
-    [[nodiscard]] bool was_deleted(std::uint32_t partition) const override;
+    [[nodiscard]] bool was_deleted(std::uint32_t partition) const override {
+        return oracle_.life(PartitionId{partition}).is_deleted;
+    }
     void happened(std::string_view event, std::uint32_t broker) override;
 
 private:
-    RunChecks& checks_;
-    const Cluster& cluster_;
-    const TopicLives& lives_;
-    const ProgressRule& progress_;
+    Oracle& oracle_;
     Announcements& announcements_;
     std::optional<Time> calm_since_;
     std::uint64_t successes_delivered_ = 0;

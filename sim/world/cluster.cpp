@@ -1,79 +1,64 @@
-// Builds the hosts, and finds current leaders and configurations.
+// Builds the hosts, and finds their roles in a partition and the work that they have in flight.
 #include "sim/world/cluster.h"
 
-#include "broker_core/base/hash.h"
 #include "sim/broker_faults/broker_faults.h"
 
-#include <fmt/core.h>
-
 #include <algorithm>
-#include <bit>
 
 namespace brokersim {
 
-using broker::LogIndex;
-using broker::PartitionId;
-
 namespace {
 
-Hosts hosts_of(const RunConfig& config) {
-    std::vector<HostSpec> specs;
-    for (std::uint32_t i = 0; i < config.brokers; ++i) {
-        specs.push_back(HostSpec{i + 1, config.clocks[i], config.seed});
+using broker::raft::Raft;
+
+/// Whether `holds` is true of any serving replica of the host. Requires that only a step of that
+/// replica can make it true. idle_after: caches the last step of the host after which it was true
+/// of none. An armed fault asks after every step, so usually only the replicas that this step
+/// touched need to be visited.
+template <class Holds>
+bool any_replica(const broker::Topics& topics, const Host& host, std::uint64_t& idle_after,
+                 Holds holds) {
+    auto const has_work = [&](broker::PartitionId partition) {
+        const broker::Replica* const replica = host.serving(partition);
+        return replica != nullptr && holds(*replica);
+    };
+    if (std::ranges::any_of(host.node()->stepped(), has_work) ||
+        (idle_after + 1 < host.activity.steps &&
+         std::ranges::any_of(topics.partitions(), has_work, &broker::PartitionInfo::id))) {
+        return true;
     }
-    return {specs.begin(), specs.end()};
+    idle_after = host.activity.steps;
+    return false;
 }
 
-/// The key by which voters compare logs: last term, then last index (Raft paper, 5.4.1).
-std::pair<broker::Term, LogIndex> place_of(const broker::raft::Raft& raft) {
-    return {raft.log().last_term(), raft.log().last_index()};
-}
-
-/// The configuration of the most up-to-date replica, or the committed one if that is newer or no
-/// replica runs: a replica that fell behind may still use a configuration that was replaced.
-const broker::raft::Configuration& newest_configuration(const broker::raft::Raft* furthest,
-                                                        const InfoLog& committed) {
-    bool const is_newer =
-        furthest != nullptr &&
-        place_of(*furthest) >= std::pair{committed.last().term, committed.last_index()};
-    return is_newer ? furthest->configuration() : committed.members();
+template <class Holds>
+bool any_peer(const Raft& raft, Holds holds) {
+    const auto* const leader = std::get_if<broker::raft::Leader>(&raft.role());
+    return leader != nullptr && std::any_of(leader->peers().begin(), leader->peers().end(), holds);
 }
 
 }  // namespace
 
-Cluster::Cluster(const Setting& setting, RunChecks& checks, FaultEngine& faults)
-    : setting_{setting},
-      checks_{checks},
-      hosts_{hosts_of(setting.config)},
-      past_roles_(setting.topics.partitions().size()),
-      idle_after_(setting.config.brokers) {
-    const RunConfig& config = setting.config;
+Cluster::Cluster(Oracle& oracle, Hosts& hosts, FaultEngine& faults)
+    : oracle_{oracle}, hosts_{hosts}, idle_after_(oracle.config.brokers) {
+    const RunConfig& config = oracle.config;
+    std::vector<HostSpec> specs;
     for (std::uint32_t i = 0; i < config.brokers; ++i) {
-        Host& host = hosts_[i];
-        host.schedule = std::make_unique<DiskSchedule>(setting, host, faults);
+        specs.push_back({i + 1, config.clocks[i], config.seed});
+    }
+    hosts = Hosts(specs.begin(), specs.end());
+    for (std::uint32_t i = 0; i < config.brokers; ++i) {
+        Host& host = hosts[i];
+        host.schedule = std::make_unique<DiskSchedule>(oracle, host, faults);
         host.disk = std::make_unique<VirtualDisk>(
-            config.seed, i + 1, *host.schedule, checks.truth(),
+            config.seed, i + 1, *host.schedule, oracle.truth(),
             DiskSpec{traits_of(config.disks[i].profile), config.disks[i].capacity,
-                     config.disks[i].sector, open_files_for(setting.topics.partitions().size()),
+                     config.disks[i].sector, open_files_for(oracle.topics.partitions().size()),
                      config.disks[i].reserve});
-        host.disk_uuid = setting.topics.formed_with(broker::BrokerId{i + 1}).disk;
-        checks.truth().identify(host.number, host.disk_uuid);
+        host.disk_uuid = oracle.topics.formed_with(broker::BrokerId{i + 1}).disk;
+        oracle.truth().identify(host.number, host.disk_uuid);
         host.network.disk = host.disk.get();
     }
-}
-
-std::optional<std::uint32_t> Cluster::leader_of(std::uint32_t partition) const {
-    std::optional<std::uint32_t> leader;
-    broker::Term term;
-    for (std::uint32_t left = past_roles_.of(partition).may_lead; left != 0; left &= left - 1) {
-        const Host& host = hosts_[static_cast<std::size_t>(std::countr_zero(left))];
-        const broker::Replica* const replica = host.replica(PartitionId{partition});
-        if (replica != nullptr && replica->leads() && replica->raft().term() > term) {
-            term = replica->raft().term();
-            leader = host.index();
-        }
-    }
-    return leader;
 }
 
 std::optional<PartitionView> Cluster::partition_view(std::uint32_t partition) const {
@@ -92,46 +77,35 @@ std::optional<PartitionView> Cluster::partition_view(std::uint32_t partition) co
 
 bool Cluster::may_hold(std::uint32_t host, std::uint32_t partition) const {
     const std::vector<broker::BrokerId>& hosts =
-        setting_.topics.partition(PartitionId{partition}).hosts;
+        oracle_.topics.partition(PartitionId{partition}).hosts;
     return std::binary_search(hosts.begin(), hosts.end(), broker::BrokerId{host + 1});
 }
 
 Duration Cluster::largest_election_timeout() const {
-    return setting_.config.tuning.raft.election_timeout +
-           setting_.config.tuning.raft.election_jitter;
+    return oracle_.config.tuning.raft.election_timeout + oracle_.config.tuning.raft.election_jitter;
 }
 
-std::vector<const broker::raft::Configuration*> Cluster::configurations_of(PartitionId partition,
-                                                                           bool former) const {
-    const InfoLog& committed = checks_.model()[partition].committed;
-    LogIndex const since = former ? LogIndex{} : committed.last_index();
-    std::vector<const broker::raft::Configuration*> all;
-    (void)committed.any_members_since(since, [&](const broker::raft::Configuration& configuration) {
-        all.push_back(&configuration);
-        return false;
-    });
-    const broker::raft::Raft* const newest = furthest_replica(hosts_, partition);
-    if (newest != nullptr && newest->configuration() != *all.back()) {
-        all.push_back(&newest->configuration());
-    }
-    return all;
+const Configuration& Cluster::newest_configuration(PartitionId partition) const {
+    const Raft* const furthest = oracle_.furthest_replica(partition);
+    const InfoLog& committed = oracle_.model()[partition].committed;
+    bool const is_newer =
+        furthest != nullptr &&
+        log_rank(*furthest) >= std::pair{committed.last().term, committed.last_index()};
+    return is_newer ? furthest->configuration() : committed.members();
 }
 
 std::optional<ReplicaSet> Cluster::newest_members(std::uint32_t partition) const {
-    PartitionId const id{partition};
-    const broker::raft::Raft* const furthest = furthest_replica(hosts_, id);
-    if (furthest == nullptr) {
+    if (oracle_.furthest_replica(PartitionId{partition}) == nullptr) {
         return std::nullopt;
     }
-    return membership_of(newest_configuration(furthest, checks_.model()[id].committed));
+    return membership_of(newest_configuration(PartitionId{partition}));
 }
 
 std::vector<std::uint32_t> Cluster::voters_of(std::uint32_t partition) const {
     PartitionId const id{partition};
     std::optional<std::uint32_t> const leader = leader_of(partition);
     const broker::raft::Configuration& members =
-        leader ? hosts_[*leader].replica(id)->raft().configuration()
-               : newest_configuration(furthest_replica(hosts_, id), checks_.model()[id].committed);
+        leader ? hosts_[*leader].replica(id)->raft().configuration() : newest_configuration(id);
     std::vector<std::uint32_t> voters;
     voters.reserve(hosts_.size());
     for (const Host& host : hosts_) {
@@ -148,38 +122,89 @@ std::vector<std::uint32_t> Cluster::voters_of(std::uint32_t partition) const {
     return voters;
 }
 
-bool Cluster::withholds_vote(const Host& host, PartitionId partition) const {
-    return checks_.truth().hard_state(host.number, partition).floor != broker::Term{};
-}
-
-bool Cluster::withholds_vote(const Host& host) const {
-    return std::any_of(
-        setting_.topics.partitions().begin(), setting_.topics.partitions().end(),
-        [&](const broker::PartitionInfo& info) { return withholds_vote(host, info.id); });
-}
-
-const broker::raft::Raft* furthest_replica(const Hosts& hosts, PartitionId partition,
-                                           std::uint32_t among) {
-    const broker::raft::Raft* newest = nullptr;
-    for (const Host& host : hosts) {
-        const broker::Replica* const replica = host.serving(partition);
-        if (replica != nullptr && ((among >> host.index()) & 1U) != 0 &&
-            (newest == nullptr || place_of(*newest) < place_of(replica->raft()))) {
-            newest = &replica->raft();
+std::vector<std::uint32_t> Cluster::hosts_in_role(TargetKind role, std::uint32_t partition) const {
+    std::vector<std::uint32_t> hosts;
+    if (role == TargetKind::tiebreaker || role == TargetKind::former_leader) {
+        const PartitionLife& past = oracle_.life(PartitionId{partition});
+        std::optional<std::uint32_t> const host =
+            role == TargetKind::tiebreaker ? past.tiebreaker : past.former_leader;
+        if (host) {
+            hosts.push_back(*host);
+        }
+        return hosts;
+    }
+    std::optional<PartitionView> const view =
+        role == TargetKind::candidate ? std::nullopt : partition_view(partition);
+    std::optional<broker::LogIndex> furthest_behind;
+    for (const Host& host : hosts_) {
+        const broker::Replica* const replica = host.serving(broker::PartitionId{partition});
+        if (replica == nullptr) {
+            continue;
+        }
+        const Raft& raft = replica->raft();
+        std::uint32_t const index = host.index();
+        broker::Member const self = member(index);
+        if (role == TargetKind::candidate) {
+            if (std::holds_alternative<broker::raft::Candidate>(raft.role()) ||
+                std::holds_alternative<broker::raft::PreCandidate>(raft.role())) {
+                hosts.push_back(index);
+            }
+        } else if (role == TargetKind::learner) {
+            if (view && view->members.contains(self) && !view->members.is_voter(self)) {
+                hosts.push_back(index);
+            }
+        } else if (view && view->leader != index && view->members.is_voter(self)) {
+            broker::LogIndex const last = raft.log().last_index();
+            if (!furthest_behind || last < *furthest_behind) {
+                furthest_behind = last;
+                hosts = {index};
+            }
         }
     }
-    return newest;
+    return hosts;
 }
 
-std::vector<NodeLife> lives_of(const Hosts& hosts) {
-    std::vector<NodeLife> lives;
-    for (const Host& host : hosts) {
-        lives.insert(lives.end(), host.ended.lives.begin(), host.ended.lives.end());
-        if (host.process.server) {
-            lives.push_back(NodeLife{host.number, host.incarnation, host.node()->probes()});
-        }
+[[gnu::flatten]] std::uint32_t Cluster::in_flight(std::uint32_t index, std::uint32_t kinds) const {
+    const Host& host = hosts_[index];
+    if (!host.up()) {
+        return 0;
     }
-    return lives;
+    std::uint32_t found = 0;
+    auto const add = [&](ArmOn work, bool is_in_flight) {
+        found |= is_in_flight ? bit_of(work) : 0;
+    };
+    auto const is_asked = [kinds](ArmOn work) { return (kinds & bit_of(work)) != 0; };
+    auto const add_if_any = [&](ArmOn work, auto holds) {
+        std::uint64_t& idle_after = idle_after_[index][static_cast<std::size_t>(work)];
+        add(work, is_asked(work) && any_replica(oracle_.topics, host, idle_after, holds));
+    };
+    if (host.disk->operations().write_in_flight()) {
+        found = bit_of(ArmOn::io_submit) | bit_of(ArmOn::io_done) | bit_of(ArmOn::write);
+    }
+    add(ArmOn::sync, host.disk->operations().sync_in_flight());
+    add(ArmOn::queued_request, host.node()->admitted_bytes() > 0);
+    add(ArmOn::recovery, is_asked(ArmOn::recovery) && !host.node()->serving());
+    add(ArmOn::shutdown, host.running.stopping);
+    add_if_any(ArmOn::group_window, [](const broker::Replica& replica) {
+        return replica.wal().writer().has_open_group();
+    });
+    add_if_any(ArmOn::unsent_ack, [](const broker::Replica& replica) {
+        const Raft& raft = replica.raft();
+        return raft.is_leader() && raft.leadership().uncommitted_bytes() > 0 &&
+               raft.stable() > raft.commit();
+    });
+    add_if_any(ArmOn::replication, [](const broker::Replica& replica) {
+        const Raft& raft = replica.raft();
+        return any_peer(raft, [&](const broker::raft::Peer& peer) {
+            return peer.progress.match() < raft.log().last_index();
+        });
+    });
+    add_if_any(ArmOn::snapshot, [](const broker::Replica& replica) {
+        return any_peer(replica.raft(),
+                        [](const broker::raft::Peer& peer) { return peer.progress.installing(); });
+    });
+    static_assert(arm_on_count == 11, "each kind of work needs its condition above");
+    return found & kinds;
 }
 
 broker::NodeMetrics metrics_of(const Hosts& hosts) {

@@ -9,9 +9,7 @@
 #include "sim/observer.h"
 #include "sim/world/announcements.h"
 #include "sim/world/client_set.h"
-#include "sim/world/cluster.h"
 #include "sim/world/disks.h"
-#include "sim/world/error_rules.h"
 #include "sim/world/message_text.h"
 #include "sim/world/request_stream.h"
 #include "sim/world/steps.h"
@@ -25,6 +23,11 @@ broker::ConnectionId id_of(std::uint32_t connection) {
     return broker::ConnectionId{std::uint64_t{connection} + 1};
 }
 
+/// The link from one process of a broker. Ids of client connections are below 2^32.
+broker::ConnectionId link_of(broker::BrokerId from, std::uint32_t incarnation) {
+    return broker::ConnectionId{std::uint64_t{from.value()} << 32U | incarnation};
+}
+
 bool is_timeout_now(ByteSpan datagram) {
     return !broker::is_notice(datagram) && datagram.size() > broker::datagram_header_bytes &&
            datagram[broker::datagram_header_bytes] ==
@@ -33,12 +36,12 @@ bool is_timeout_now(ByteSpan datagram) {
 
 }  // namespace
 
-Delivery::Delivery(const Setting& setting, RunChecks& checks, Cluster& cluster, const Disks& disks,
-                   Machines& machines, Steps& steps, ClientSet& clients, FaultEngine& faults,
+Delivery::Delivery(Oracle& oracle, Hosts& hosts, const Disks& disks, Machines& machines,
+                   Steps& steps, ClientSet& clients, FaultEngine& faults,
                    Announcements& announcements)
-    : setting_{setting},
-      checks_{checks},
-      cluster_{cluster},
+    : setting_{oracle},
+      oracle_{oracle},
+      hosts_{hosts},
       disks_{disks},
       machines_{machines},
       steps_{steps},
@@ -47,7 +50,7 @@ Delivery::Delivery(const Setting& setting, RunChecks& checks, Cluster& cluster, 
       announcements_{announcements} {}
 
 void Delivery::on_timer(const Work& work) {
-    Host& host = cluster_[work.target];
+    Host& host = hosts_[work.target];
     if (machines_.is_timer_due(host, work)) {
         steps_.step(host, broker::DeadlineReached{});
     }
@@ -57,7 +60,7 @@ void Delivery::on_timer(const Work& work) {
 // Disk
 
 void Delivery::on_disk_done(const Work& work) {
-    Host& host = cluster_[work.target];
+    Host& host = hosts_[work.target];
     if (!machines_.completes(host, work)) {
         return;
     }
@@ -65,8 +68,8 @@ void Delivery::on_disk_done(const Work& work) {
         host.disk->operations().slots()[work.payload].kind == DiskOperation::Kind::sync_dir;
     broker::Event const event = complete(host, work.payload);
     steps_.step(host, event);
-    if (is_directory_sync && checks_.enabled() && host.incarnation == work.incarnation) {
-        check_directory_sync(host, std::get<broker::DiskDone>(event), checks_.violations());
+    if (is_directory_sync && oracle_.enabled() && host.incarnation == work.incarnation) {
+        oracle_.check_directory_sync(host, std::get<broker::DiskDone>(event));
     }
 }
 
@@ -91,7 +94,7 @@ void Delivery::on_disk_done(const Work& work) {
     if (host.disk->faults().errors.take_rolled_back()) {
         disks_.declare_lost_entries(host);  // the failed sync undid writes that counted as stored
         if (done.outcome != broker::DiskOutcome::no_space) {
-            checks_.truth().forget_unwritten(host.number);
+            oracle_.truth().forget_unwritten(host.number);
         }
     }
     if (setting_.trace.observer() != nullptr) {
@@ -99,8 +102,8 @@ void Delivery::on_disk_done(const Work& work) {
     }
     setting_.trace.fold(done.op.value());
     if (broker::PartitionId const partition = broker::partition_of(done.op);
-        partition != broker::server::whole_directory && !checks_.model()[partition].has_ended) {
-        checks_.publish(DiskChanged{{host.number, checks_.model()[partition], {}}});
+        partition != broker::server::whole_directory && !oracle_.model()[partition].has_ended) {
+        oracle_.publish(DiskChanged{{host.number, oracle_.model()[partition], {}}});
     }
     return done;
 }
@@ -109,7 +112,7 @@ void Delivery::on_disk_done(const Work& work) {
 // Messages between brokers
 
 void Delivery::on_datagram(const Work& work) {
-    Host& host = cluster_[work.target];
+    Host& host = hosts_[work.target];
     if (host.up() && machines_.defers(host, work)) {
         return;
     }
@@ -117,7 +120,7 @@ void Delivery::on_datagram(const Work& work) {
     broker::BrokerId const from{datagram.from + 1};
     broker::ConnectionId const link = link_of(from, datagram.incarnation);
     if (host.up() && !datagram.evicted && std::ranges::count(host.process.links, link) == 0) {
-        introduce(cluster_[datagram.from], datagram.incarnation, host);
+        introduce(hosts_[datagram.from], datagram.incarnation, host);
     }
     if (!host.up() || datagram.evicted) {
         setting_.trace.line([&] {
@@ -146,7 +149,7 @@ void Delivery::introduce(const Host& sender, std::uint32_t incarnation, Host& ho
     host.process.links.push_back(link);
     std::vector<Bytes> const datagrams = sender.up() && sender.incarnation == incarnation
                                              ? sender.process.server->introduction(to)
-                                             : sender.ended.introductions.of(incarnation, to);
+                                             : sender.ended.introductions.at({incarnation, to});
     std::uint32_t const receiver = host.incarnation;
     for (const Bytes& datagram : datagrams) {
         if (host.up() && host.incarnation == receiver) {
@@ -160,7 +163,7 @@ void Delivery::introduce(const Host& sender, std::uint32_t incarnation, Host& ho
 
 void Delivery::on_connected(const Work& work) {
     Connection& connection = setting_.network.connections().at(work.target);
-    Host& host = cluster_[connection.broker];
+    Host& host = hosts_[connection.broker];
     if (connection.dead || connection.closed_by_client) {
         return;
     }
@@ -185,7 +188,7 @@ void Delivery::on_connected(const Work& work) {
 
 void Delivery::on_closed(const Work& work) {
     Connection& connection = setting_.network.connections().at(work.target);
-    Host& host = cluster_[connection.broker];
+    Host& host = hosts_[connection.broker];
     if (!connection.dead && (!connection.read || !connection.unread.empty())) {
         connection.close_unread = true;  // the broker sees the close after the buffered frames
         return;
@@ -199,7 +202,7 @@ void Delivery::on_closed(const Work& work) {
 
 void Delivery::on_request(const Work& work) {
     Connection& connection = setting_.network.connections().at(work.target);
-    Host& host = cluster_[connection.broker];
+    Host& host = hosts_[connection.broker];
     bool const alive = host.up() && connection.reaches(host.incarnation);
     if (alive && machines_.defers(host, work)) {
         return;
@@ -229,7 +232,7 @@ void Delivery::on_request(const Work& work) {
 
 void Delivery::on_unread(const Work& work) {
     Connection& connection = setting_.network.connections().at(work.target);
-    Host& host = cluster_[connection.broker];
+    Host& host = hosts_[connection.broker];
     bool const alive = host.up() && connection.reaches(host.incarnation);
     if (alive && machines_.defers(host, work)) {
         return;
@@ -253,7 +256,7 @@ void Delivery::on_unread(const Work& work) {
 
 void Delivery::on_room(const Work& work) {
     Connection& connection = setting_.network.connections().at(work.target);
-    Host& host = cluster_[connection.broker];
+    Host& host = hosts_[connection.broker];
     if (host.up() && host.incarnation == work.incarnation && !machines_.defers(host, work)) {
         connection.scheduled.room = false;
         host.network.may_claim = id_of(work.target);
@@ -283,13 +286,12 @@ void Delivery::deliver(Host& host, std::uint32_t connection, const FrameInFlight
         return;
     }
     if (tag != nullptr) {
-        checks_.publish(RequestArrived{host.at(setting_.now()), connection, *tag});
+        oracle_.publish(RequestArrived{host.at(setting_.now()), connection, *tag});
     }
-    std::uint64_t const proposed = proposals_of(host);
+    std::uint64_t const proposed = host.proposals();
     steps_.step(host, broker::RequestReceived{id_of(connection), payload});
-    if (!frame.owed && checks_.enabled() && host.up()) {
-        check_silent_request(host, setting_.network.connections().at(connection), proposed,
-                             checks_.violations());
+    if (!frame.owed && oracle_.enabled() && host.up()) {
+        oracle_.check_silent_request(host, setting_.network.connections().at(connection), proposed);
     }
 }
 
@@ -298,7 +300,7 @@ void Delivery::deliver_to_coordinator(Host& host, std::uint32_t connection, Requ
     std::string const address =
         fmt::format("client{}", setting_.network.connections().at(connection).client + 1);
     broker::RequestReceived const request{id_of(connection), payload, address};
-    checks_.publish(RequestArrived{host.at(setting_.now()), connection, tag, &request});
+    oracle_.publish(RequestArrived{host.at(setting_.now()), connection, tag, &request});
     steps_.step(host, request);
 }
 
@@ -309,7 +311,7 @@ void Delivery::deliver_call(Host& host, std::uint32_t connection, RequestTag& ta
     if (call.element) {
         faults_.mark_effective(*call.element);
     }
-    checks_.publish(RequestArrived{host.at(setting_.now()), connection, tag});
+    oracle_.publish(RequestArrived{host.at(setting_.now()), connection, tag});
     std::uint32_t const incarnation = host.incarnation;
     auto const is_alive = [&] { return host.up() && host.incarnation == incarnation; };
     broker::Result<std::optional<Bytes>> const request = read_request(bytes, call.room_bytes);
@@ -319,7 +321,7 @@ void Delivery::deliver_call(Host& host, std::uint32_t connection, RequestTag& ta
     } else if (*request) {
         steps_.step(host, broker::RequestReceived{id_of(connection), **request});
     }
-    checks_.publish(AdminRequestRead{setting_.network.connections().at(connection),
+    oracle_.publish(AdminRequestRead{setting_.network.connections().at(connection),
                                      is_alive() ? host.node() : nullptr});
 }
 

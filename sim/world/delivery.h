@@ -1,15 +1,12 @@
 // Delivery: turns scheduler events for a host into events of its broker::Node.
 #pragma once
 
-#include "sim/clients/setting.h"
-#include "sim/world/host.h"
-#include "sim/world/run_checks.h"
+#include "sim/oracle/oracle.h"
 
 namespace brokersim {
 
 class Announcements;
 class ClientSet;
-class Cluster;
 class Disks;
 class FaultEngine;
 class Machines;
@@ -17,9 +14,8 @@ class Steps;
 
 class Delivery {
 public:
-    Delivery(const Setting& setting, RunChecks& checks, Cluster& cluster, const Disks& disks,
-             Machines& machines, Steps& steps, ClientSet& clients, FaultEngine& faults,
-             Announcements& announcements);
+    Delivery(Oracle& oracle, Hosts& hosts, const Disks& disks, Machines& machines, Steps& steps,
+             ClientSet& clients, FaultEngine& faults, Announcements& announcements);
 
     void on_timer(const Work& work);
     void on_disk_done(const Work& work);
@@ -33,7 +29,9 @@ public:
     void on_room(const Work& work);
 
 private:
-    /// Opens the link from one process of the sender to the host's process.
+    /// Opens the link from one process of the sender to the host's process. A real link is a TCP
+    /// connection, whose introduction arrives before all else. Simulated datagrams are lost and
+    /// reordered one by one, so it comes with the first one, whose sender may have ended by then.
     void introduce(const Host& sender, std::uint32_t incarnation, Host& host);
     /// Passes the request to the broker, and records the replica's state at its arrival.
     void deliver(Host& host, std::uint32_t connection, const FrameInFlight& frame);
@@ -48,8 +46,8 @@ private:
     broker::DiskDone complete(Host& host, std::uint32_t slot);
 
     Setting setting_;
-    RunChecks& checks_;
-    Cluster& cluster_;
+    Oracle& oracle_;
+    Hosts& hosts_;
     const Disks& disks_;
     Machines& machines_;
     Steps& steps_;

@@ -27,11 +27,11 @@ bool plans(const RunConfig& config, FaultKind kind) {
 
 }  // namespace
 
-Disks::Disks(const Setting& setting, RunChecks& checks, Cluster& cluster, const TopicLives& lives,
+Disks::Disks(const Setting& setting, Oracle& oracle, Cluster& cluster, const TopicLives& lives,
              Processes& processes, FaultEngine& faults)
     : setting_{setting},
-      checks_{checks},
-      losses_{checks.losses()},
+      oracle_{oracle},
+      losses_{oracle.losses()},
       cluster_{cluster},
       lives_{lives},
       processes_{processes},
@@ -48,7 +48,7 @@ VirtualDisk& Disks::disk(std::uint32_t host) {
 
 bool Disks::can_vote(const Host& host, PartitionId partition) const {
     return host.state != HostState::refuses && !host.disk->files().is_damaged() &&
-           !cluster_.withholds_vote(host, partition);
+           !oracle_.withholds_vote(host, partition);
 }
 
 Unreadable Disks::unreadable_on(const Host& host, WrongReads which) const {
@@ -64,7 +64,7 @@ Unreadable Disks::unreadable_on(const Host& host, WrongReads which) const {
 
 bool Disks::is_undamaged(const Host& host) const {
     return host.state != HostState::refuses && !losses_.disk(host.number).lost_synced_data &&
-           !host.disk->files().is_damaged() && !cluster_.withholds_vote(host) &&
+           !host.disk->files().is_damaged() && !oracle_.withholds_vote(host) &&
            losses_.has_caught_up(host.number) && !has_lost_voter(host);
 }
 
@@ -74,7 +74,7 @@ bool Disks::has_lost_voter(const Host& host) const {
         return voter.id == present.id && voter != present;
     };
     return std::ranges::any_of(lives_.existing_partitions(), [&](std::uint32_t partition) {
-        return std::ranges::any_of(cluster_.configurations_of(PartitionId{partition}, false),
+        return std::ranges::any_of(oracle_.configurations_of(PartitionId{partition}, false),
                                    [&](const auto* members) {
                                        return std::ranges::any_of(members->voters, is_lost) ||
                                               std::ranges::any_of(members->outgoing, is_lost);
@@ -85,7 +85,7 @@ bool Disks::has_lost_voter(const Host& host) const {
 void Disks::note_reverting(const Host& host) {
     std::vector<LogIndex> committed;
     for (const broker::PartitionInfo& info : setting_.topics.partitions()) {
-        committed.push_back(checks_.model()[info.id].committed.last_index());
+        committed.push_back(oracle_.model()[info.id].committed.last_index());
     }
     losses_.note_reverting(host.number, committed);
 }
@@ -118,7 +118,7 @@ CopiesView Disks::copies_of(std::uint32_t target, PartitionId partition, DamageC
     std::vector<std::uint32_t> set;
     set.reserve(hosts.size());
     for (const broker::raft::Configuration* const configuration :
-         cluster_.configurations_of(partition, former)) {
+         oracle_.configurations_of(partition, former)) {
         for (const std::vector<broker::Member>* const voters :
              {&configuration->voters, &configuration->outgoing}) {
             set.clear();
@@ -169,8 +169,8 @@ CopiesView Disks::copies_of(std::uint32_t target, PartitionId partition, DamageC
 bool Disks::would_revert_members() const {
     return std::any_of(setting_.topics.partitions().begin(), setting_.topics.partitions().end(),
                        [this](const broker::PartitionInfo& info) {
-                           return lives_.exists(info.id) &&
-                                  checks_.model()[info.id].committed.changed_at() != LogIndex{};
+                           return oracle_.life(info.id).exists &&
+                                  oracle_.model()[info.id].committed.changed_at() != LogIndex{};
                        });
 }
 
@@ -199,7 +199,9 @@ BudgetAnswer Disks::peek_budget(std::uint32_t index, DamageClass damage) const {
     // the others use the new one. A term could then have two leaders, which no budget allows.
     bool const always = damage != DamageClass::detectable && would_revert_members();
     BudgetAnswer strictest;
-    if (damage != DamageClass::detectable && lives_.any_deleted()) {
+    auto const is_deleted = [this](const auto& info) { return oracle_.life(info.id).is_deleted; };
+    if (damage != DamageClass::detectable &&
+        std::ranges::any_of(setting_.topics.partitions(), is_deleted)) {
         strictest = {false, "a disk that reverts may bring back a topic that was deleted", always};
     }
     for (const broker::PartitionInfo& info : setting_.topics.partitions()) {
@@ -208,7 +210,7 @@ BudgetAnswer Disks::peek_budget(std::uint32_t index, DamageClass damage) const {
         if (!strictest.allowed && (strictest.always || damage != DamageClass::amnesia)) {
             break;
         }
-        if (!lives_.exists(info.id)) {
+        if (!oracle_.life(info.id).exists) {
             continue;
         }
         BudgetAnswer const answer = within_budget(damage, copies_of(index, info.id, damage));
@@ -251,7 +253,7 @@ void Disks::exceed_budget(const Host& host, DamageClass damage, std::string_view
         if (damage != DamageClass::detectable) {
             // A disk that reverts may forget that the partition was deleted, so let its log
             // continue.
-            checks_.model()[info.id].let_go_on();
+            oracle_.model()[info.id].let_go_on();
         }
     }
 }
@@ -341,12 +343,12 @@ CrashReport Disks::lose_power(Host& host, const Survival& loss) {
     }
     bool const is_checked = !syncs_may_lie(traits) && host.disk->faults().damage.bad_reads() == 0;
     if (is_checked) {
-        checks_.publish(HonestPowerLoss{host.number, false});
+        oracle_.publish(HonestPowerLoss{host.number, false});
     }
     CrashReport const report =
         host.disk->crash_power(shape, lost ? LieFate::lost : LieFate::come_true, names);
     if (is_checked) {
-        checks_.publish(HonestPowerLoss{host.number, true});
+        oracle_.publish(HonestPowerLoss{host.number, true});
     }
     if (report.lies_lost) {
         losses_.disk(host.number).lost_synced_data = true;
@@ -384,16 +386,16 @@ void Disks::replace_disk(std::uint32_t index, const DiskImage& image, bool new_i
         if (!new_identity) {
             losses_.note_forgotten_votes();
         }
-        checks_.publish(DiskEmptied{host.number});
+        oracle_.publish(DiskEmptied{host.number});
     }
     if (new_identity) {
         host.disk_uuid = broker::DiskUuid{broker::fold64(host.disk_uuid.value(), ++host.disks)};
-        checks_.truth().identify(host.number, host.disk_uuid);
+        oracle_.truth().identify(host.number, host.disk_uuid);
     } else {
         losses_.disk(host.number).lost_synced_data = true;
     }
     declare_lost_entries(host);
-    checks_.on_down(host.number);
+    oracle_.on_down(host.number);
     setting_.recorder.history().crash(
         setting_.now_ns(), host.number,
         image.empty() ? reports::Disk::wiped : reports::Disk::damaged);

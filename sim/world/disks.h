@@ -4,8 +4,7 @@
 
 #include "sim/clients/setting.h"
 #include "sim/faults/disk_control.h"
-#include "sim/world/host.h"
-#include "sim/world/run_checks.h"
+#include "sim/oracle/oracle.h"
 
 #include <cstdint>
 #include <optional>
@@ -29,7 +28,7 @@ struct Survival {
 
 class Disks final : public DamageControl {
 public:
-    Disks(const Setting& setting, RunChecks& checks, Cluster& cluster, const TopicLives& lives,
+    Disks(const Setting& setting, Oracle& oracle, Cluster& cluster, const TopicLives& lives,
           Processes& processes, FaultEngine& faults);
 
     /// Applies a power loss to the host's disk. Requires that its process is already gone.
@@ -42,7 +41,7 @@ public:
 
     // DiskControl
     [[nodiscard]] VirtualDisk& disk(std::uint32_t host) override;
-    [[nodiscard]] const DiskTruth& truth() const override { return checks_.truth(); }
+    [[nodiscard]] const DiskTruth& truth() const override { return oracle_.truth(); }
     [[nodiscard]] broker::Durability durability() const override {
         return setting_.config.tuning.wal.durability;
     }
@@ -94,7 +93,7 @@ private:
     [[nodiscard]] bool would_revert_members() const;
 
     Setting setting_;
-    RunChecks& checks_;
+    Oracle& oracle_;
     LossLedger& losses_;
     Cluster& cluster_;
     const TopicLives& lives_;

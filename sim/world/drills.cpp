@@ -1,9 +1,10 @@
 // Only undamaged disks are copied, so that whatever a drill finds wrong is its own doing.
 #include "sim/world/drills.h"
 
-#include "sim/world/check_place.h"
+#include "sim/oracle/check_place.h"
 #include "sim/world/cluster.h"
 #include "sim/world/disks.h"
+#include "sim/world/server_config.h"
 #include "sim/world/topic_lives.h"
 
 #include <fmt/core.h>
@@ -36,7 +37,7 @@ Rule rule_of(DrillAction action) {
 }  // namespace
 
 bool Drills::drill(std::uint32_t host, DrillAction action, std::uint64_t seed) {
-    if (checks_.losses().silently_exceeded()) {
+    if (oracle_.losses().silently_exceeded()) {
         return false;  // the logs of the brokers may contradict each other
     }
     DrillPlan const planned = plan(host, action, seed);
@@ -64,7 +65,7 @@ DrillPlan Drills::plan(std::uint32_t host, DrillAction action, std::uint64_t see
     }
     for (std::uint32_t const number : lives_.existing_partitions()) {
         broker::PartitionId const partition{number};
-        if (checks_.truth().hard_state(host + 1, partition).term != broker::Term{}) {
+        if (oracle_.truth().hard_state(host + 1, partition).term != broker::Term{}) {
             plan.joined.push_back(partition);
         }
     }
@@ -77,10 +78,10 @@ void Drills::report(const DrillPlan& plan, const DrillOutcome& outcome) {
     for (const std::string& line : outcome.story) {
         setting_.trace.line([&] { return fmt::format("drill on n{}: {}", node, line); });
     }
-    if (!checks_.enabled()) {
+    if (!oracle_.enabled()) {
         return;
     }
-    Violations& violations = checks_.violations();
+    Violations& violations = oracle_.violations();
     violations.checked(rule_of(plan.action), outcome.is_judged ? 1 : 0);
     if (outcome.breach) {
         violations.add(outcome.breach->rule, node, [&] { return outcome.breach->text; });

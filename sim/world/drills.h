@@ -4,7 +4,7 @@
 #include "sim/clients/setting.h"
 #include "sim/drills/drill.h"
 #include "sim/faults/drill_control.h"
-#include "sim/world/run_checks.h"
+#include "sim/oracle/oracle.h"
 
 namespace brokersim {
 
@@ -14,9 +14,9 @@ class TopicLives;
 
 class Drills final : public DrillControl {
 public:
-    Drills(const Setting& setting, RunChecks& checks, const Cluster& cluster, const Disks& disks,
+    Drills(const Setting& setting, Oracle& oracle, const Cluster& cluster, const Disks& disks,
            const TopicLives& lives)
-        : setting_{setting}, checks_{checks}, cluster_{cluster}, disks_{disks}, lives_{lives} {}
+        : setting_{setting}, oracle_{oracle}, cluster_{cluster}, disks_{disks}, lives_{lives} {}
 
     bool drill(std::uint32_t host, DrillAction action, std::uint64_t seed) override;
 
@@ -25,7 +25,7 @@ private:
     void report(const DrillPlan& plan, const DrillOutcome& outcome);
 
     Setting setting_;
-    RunChecks& checks_;
+    Oracle& oracle_;
     const Cluster& cluster_;
     const Disks& disks_;
     const TopicLives& lives_;

@@ -14,7 +14,7 @@
 #pragma once
 
 #include "broker_core/base/random.h"
-#include "sim/world/cluster.h"
+#include "sim/oracle/oracle.h"
 
 #include <vector>
 
@@ -22,12 +22,15 @@ namespace brokersim {
 
 class Machines;
 class Processes;
-class TopicLives;
 
 class HealedCore {
 public:
-    HealedCore(const Setting& setting, Cluster& cluster, const TopicLives& lives,
-               Machines& machines, Processes& processes);
+    HealedCore(const Oracle& oracle, Hosts& hosts, Machines& machines, Processes& processes)
+        : oracle_{oracle},
+          hosts_{hosts},
+          machines_{machines},
+          processes_{processes},
+          random_{oracle.config.seed, "heal.core"} {}
 
     /// Draws which brokers stay unhealed. Must be called before the faults end.
     void choose();
@@ -37,19 +40,10 @@ public:
     void heal_all();
     /// By host, whether it stays unhealed; empty if choose() was not called.
     [[nodiscard]] std::vector<bool> behind() const;
-    [[nodiscard]] bool any_left_behind() const;
     /// Whether choose() was called, even if it left no broker behind.
     [[nodiscard]] bool chosen() const { return !residues_.empty(); }
-    /// Whether the healed brokers are a quorum of every partition, whatever configuration is
-    /// current.
-    [[nodiscard]] bool keeps_quorum() const { return keeps_quorum(members()); }
-    /// Whether each partition has a healed voter that could win an election: a quorum has logs that
-    /// are not more up-to-date than its own (Raft paper, 5.4.1). A forced configuration needs all
-    /// votes.
-    [[nodiscard]] bool can_elect() const;
-    enum class Fences : std::uint8_t { obeyed, ignored };
-    [[nodiscard]] bool can_elect(broker::PartitionId partition,
-                                 Fences fences = Fences::obeyed) const;
+    /// Whether some broker stays behind, and the others lack a quorum of some partition.
+    [[nodiscard]] bool lacks_quorum() const;
 
 private:
     /// The state in which the faults left a host.
@@ -62,16 +56,12 @@ private:
         [[nodiscard]] bool any() const { return down || paused || cut_in || cut_out; }
     };
     [[nodiscard]] Residue residue_of(const Host& host) const;
-    [[nodiscard]] std::vector<bool> members() const;
-    [[nodiscard]] bool keeps_quorum(const std::vector<bool>& core) const;
-    [[nodiscard]] bool keeps_quorum(const std::vector<bool>& core,
-                                    const broker::PartitionInfo& info) const;
+    [[nodiscard]] bool keeps_quorum(const broker::PartitionInfo& info) const;
     void heal_host(Host& host);
     void cut_off(const Host& host);
 
-    Setting setting_;
-    Cluster& cluster_;
-    const TopicLives& lives_;
+    const Oracle& oracle_;
+    Hosts& hosts_;
     Machines& machines_;
     Processes& processes_;
     broker::Random random_;

@@ -5,22 +5,6 @@
 
 namespace brokersim {
 
-std::string_view name_of(Phase phase) {
-    switch (phase) {
-        case Phase::warm_up:
-            return "warm_up";
-        case Phase::run:
-            return "run";
-        case Phase::settle:
-            return "settle";
-        case Phase::drain:
-            return "drain";
-        case Phase::done:
-            return "done";
-    }
-    return "";
-}
-
 std::string recovery_text(const Recovery& recovery) {
     const broker::wal::RecoveryReport& report = recovery.report;
     return fmt::format(

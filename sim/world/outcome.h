@@ -12,8 +12,6 @@
 
 namespace brokersim {
 
-std::string_view name_of(Phase phase);
-
 struct RunOutcome {
     std::uint64_t events = 0;
     std::uint64_t trace_hash = 0;

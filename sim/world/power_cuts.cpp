@@ -50,10 +50,10 @@ void PowerCuts::cut_power() {
         std::vector<AfterCut>& held = after_cut_.emplace_back();
         std::uint64_t const disk = hash_of(host.disk->files().image());
         for (const broker::PartitionInfo& info : setting_.topics.partitions()) {
-            const FoldedLog& log = checks_.truth().durable_log(host.number, info.id);
+            const FoldedLog& log = oracle_.truth().durable_log(host.number, info.id);
             const Link* const last = log.at(log.last_index());
             held.push_back(AfterCut{log.last_index(), last == nullptr ? 0 : last->chain,
-                                    checks_.truth().hard_state(host.number, info.id), disk});
+                                    oracle_.truth().hard_state(host.number, info.id), disk});
         }
     }
 }

@@ -3,8 +3,8 @@
 #pragma once
 
 #include "sim/clients/setting.h"
+#include "sim/oracle/oracle.h"
 #include "sim/world/power_cut.h"
-#include "sim/world/run_checks.h"
 
 #include <cstdint>
 #include <vector>
@@ -19,10 +19,10 @@ public:
     /// cut: the planned cut, or nullptr; must outlive the run. instants: if not nullptr, receives
     /// the number of each event in which a disk operation was submitted or completed, up to the end
     /// of the run phase.
-    PowerCuts(const Setting& setting, const RunChecks& checks, Cluster& cluster,
-              Processes& processes, const PowerCut* cut, std::vector<std::uint64_t>* instants)
+    PowerCuts(const Setting& setting, const Oracle& oracle, Cluster& cluster, Processes& processes,
+              const PowerCut* cut, std::vector<std::uint64_t>* instants)
         : setting_{setting},
-          checks_{checks},
+          oracle_{oracle},
           cluster_{cluster},
           processes_{processes},
           cut_{cut},
@@ -42,7 +42,7 @@ private:
     void cut_power();
 
     Setting setting_;
-    const RunChecks& checks_;
+    const Oracle& oracle_;
     Cluster& cluster_;
     Processes& processes_;
     const PowerCut* cut_;

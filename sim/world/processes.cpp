@@ -8,6 +8,7 @@
 #include "sim/observer.h"
 #include "sim/world/announcements.h"
 #include "sim/world/cluster.h"
+#include "sim/world/server_config.h"
 #include "sim/world/steps.h"
 
 #include <fmt/core.h>
@@ -15,21 +16,12 @@
 #include <utility>
 
 namespace brokersim {
-namespace {
 
-bool has_damaged_mark(const VirtualDisk& disk, broker::PartitionId partition) {
-    std::optional<std::uint32_t> const inode =
-        disk.files().inode_named(broker::wal::clean_mark_name(partition));
-    return inode && disk.faults().damage.is_damaged(*inode);
-}
-
-}  // namespace
-
-Processes::Processes(const Setting& setting, RunChecks& checks, Cluster& cluster, Disks& disks,
+Processes::Processes(const Setting& setting, Oracle& oracle, Cluster& cluster, Disks& disks,
                      Machines& machines, Steps& steps, FaultEngine& faults,
                      Announcements& announcements)
     : setting_{setting},
-      checks_{checks},
+      oracle_{oracle},
       cluster_{cluster},
       disks_{disks},
       machines_{machines},
@@ -59,9 +51,9 @@ bool Processes::start(std::uint32_t index) {
         return false;
     }
     ++host.incarnation;
-    checks_.losses().disk(host.number).while_down = false;
+    oracle_.losses().disk(host.number).while_down = false;
     std::uint64_t const reads_before = host.disk->operations().reads_at_once();
-    checks_.violations().incarnation(host.number, host.incarnation);
+    oracle_.violations().incarnation(host.number, host.incarnation);
     host.process = Process{};
     host.running = Running{};
     host.process.trouble_before = trouble_of(*host.disk);
@@ -95,7 +87,7 @@ bool Processes::start(std::uint32_t index) {
 }
 
 Processes::BootFailure Processes::boot(Host& host, bool expected_clean) {
-    checks_.publish(ProcessStarting{host.number, disks_.unreadable_on(host, WrongReads::lasting),
+    oracle_.publish(ProcessStarting{host.number, disks_.unreadable_on(host, WrongReads::lasting),
                                     disks_.unreadable_on(host, WrongReads::all)});
     try {
         auto started = broker::server::start_server(
@@ -117,17 +109,9 @@ Processes::BootFailure Processes::boot(Host& host, bool expected_clean) {
     return {};
 }
 
-bool Processes::has_excuse(const Host& host) const {
-    return host.met_trouble(setting_.config.tuning.wal) ||
-           checks_.losses().disk(host.number).lost_synced_data;
-}
-
 void Processes::refuse_start(Host& host, const BootFailure& failure) {
-    bool const lost_synced_data = checks_.losses().disk(host.number).lost_synced_data;
-    bool const is_full = failure.lacks_space &&
-                         trouble_of(*host.disk).refusals > host.process.trouble_before.refusals;
-    bool const excused = !failure.tripped_check && (is_full || has_excuse(host));
-    if (excused) {
+    bool const lost_synced_data = oracle_.losses().disk(host.number).lost_synced_data;
+    if (oracle_.excuses(host, failure)) {
         // The broker rightly distrusts its disk. If the damage is permanent, it starts only after a
         // repair.
         bool const stays = lost_synced_data || host.met_permanent_damage();
@@ -135,9 +119,6 @@ void Processes::refuse_start(Host& host, const BootFailure& failure) {
     } else {
         failed_starts_.push_back(
             fmt::format("n{}/{} did not start: {}", host.number, host.incarnation, failure.reason));
-        // The broker is to blame for the failed start: its disk gave it no reason to refuse, or a
-        // CHECK failed.
-        checks_.violations().add("R24.start", host.number, [&] { return failed_starts_.back(); });
         host.state = HostState::failed;
     }
     observe(host, NodeChange::start_failed);
@@ -149,7 +130,7 @@ void Processes::refuse_start(Host& host, const BootFailure& failure) {
 
 void Processes::fail_to_bind(Host& host) {
     ++host.incarnation;
-    checks_.violations().incarnation(host.number, host.incarnation);
+    oracle_.violations().incarnation(host.number, host.incarnation);
     failed_starts_.push_back(fmt::format("n{}/{} did not start: a former process has its address",
                                          host.number, host.incarnation));
     setting_.trace.line([&] { return failed_starts_.back(); });
@@ -167,12 +148,8 @@ void Processes::report_recovery(const Host& host,
                                 bool expected_clean) {
     for (const broker::wal::RecoveryReport& report : reports) {
         std::string const partition = setting_.topics.label(report.partition);
-        if (expected_clean && !report.clean_stop && !report.damaged &&
-            !has_damaged_mark(*host.disk, report.partition)) {
-            checks_.violations().add("B15.mark", host.number, [&] {
-                return fmt::format("n{} stopped gracefully, and {} has no clean-shutdown mark",
-                                   host.number, partition);
-            });
+        if (expected_clean) {
+            oracle_.check_clean_mark(host, report);
         }
         recoveries_.push_back(Recovery{host.number, host.incarnation, partition, report});
         setting_.trace.line([&] { return recovery_text(recoveries_.back()); });
@@ -214,15 +191,14 @@ void Processes::release(Host& host) {
     host.ended.counters.add_counters(host.node()->metrics());
     for (const Host& peer : cluster_.hosts()) {
         broker::BrokerId const id{peer.number};
-        host.ended.introductions.keep(host.incarnation, id, host.process.server->introduction(id));
+        host.ended.introductions[{host.incarnation, id}] = host.process.server->introduction(id);
     }
     host.process = Process{};
     host.running = Running{};
-    cluster_.past_roles().on_down(host);
 }
 
 void Processes::tear_down(Host& host, HostState state) {
-    host.last_false_claims = false_claims(checks_.model(), host.scene());
+    host.last_false_claims = false_claims(oracle_.model(), host.scene());
     release(host);
     host.network.effects.clear();
     host.state = state;
@@ -230,7 +206,7 @@ void Processes::tear_down(Host& host, HostState state) {
 }
 
 void Processes::announce_down(const Host& host) {
-    checks_.on_down(host.number);
+    oracle_.on_down(host.number);
     faults_.on_host_down(host.index());
     announcements_.tell("node_down", host.index());
 }
@@ -240,7 +216,7 @@ bool Processes::crash_with(std::uint32_t index, CrashKind kind, const Survival& 
     bool const power = kind == CrashKind::power;
     if (host.state == HostState::down && power && host.incarnation > 0) {
         disks_.lose_power(host, loss);  // the process is gone already, the machine loses power
-        checks_.on_down(host.number);
+        oracle_.on_down(host.number);
         observe(host, NodeChange::lost_power);
         return true;
     }
@@ -283,16 +259,7 @@ void Processes::end(Host& host) {
                                           : "stopped, grace exceeded");
     });
     // A node that stops for an error of its disk may come back once the cause is gone.
-    bool const met_loss = host.process.server->stopped_for_lost_records();
-    bool const broken =
-        failed && !(met_loss ? checks_.losses().silently_exceeded() : has_excuse(host));
-    if (broken) {
-        checks_.violations().add("R24.stop", host.number, [&] {
-            return fmt::format("n{} stopped {}", host.number,
-                               met_loss ? "because its leader lacks committed records"
-                                        : "for a disk error that its disk never reported");
-        });
-    }
+    bool const broken = failed && !oracle_.excuses_exit(host);
     if (failed) {
         // To its clients this is a crash: messages that it alone acknowledged (acks=1) may be lost
         // with its leadership.
@@ -302,7 +269,7 @@ void Processes::end(Host& host) {
     }
     host.stopped_cleanly = !broken && node.clean() && node.serving();
     if (!broken && node.clean()) {
-        checks_.publish(StoppedGracefully{host.number});
+        oracle_.publish(StoppedGracefully{host.number});
     }
     setting_.network.connections().broker_gone(host.index(), false);
     tear_down(host, broken ? HostState::failed : HostState::down);

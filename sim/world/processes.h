@@ -3,9 +3,8 @@
 
 #include "sim/clients/setting.h"
 #include "sim/faults/process_control.h"
+#include "sim/oracle/oracle.h"
 #include "sim/world/disks.h"
-#include "sim/world/host.h"
-#include "sim/world/run_checks.h"
 
 #include <cstdint>
 #include <string>
@@ -22,7 +21,7 @@ class Steps;
 
 class Processes final : public ProcessControl {
 public:
-    Processes(const Setting& setting, RunChecks& checks, Cluster& cluster, Disks& disks,
+    Processes(const Setting& setting, Oracle& oracle, Cluster& cluster, Disks& disks,
               Machines& machines, Steps& steps, FaultEngine& faults, Announcements& announcements);
 
     // ProcessControl
@@ -58,17 +57,11 @@ public:
     [[nodiscard]] const std::vector<Recovery>& recoveries() const { return recoveries_; }
 
 private:
-    struct BootFailure {
-        std::string reason;  // empty: the node starts
-        bool tripped_check = false;
-        bool lacks_space = false;
-        broker::Probes probes{};
-    };
+    using BootFailure = Oracle::FailedStart;
+
     /// Starts the server, which reads its disk. expected_clean: the last process stopped
     /// gracefully.
     BootFailure boot(Host& host, bool expected_clean);
-    /// Whether its disk gave the process a reason to stop.
-    [[nodiscard]] bool has_excuse(const Host& host) const;
     void refuse_start(Host& host, const BootFailure& failure);
     void fail_to_bind(Host& host);
     void report_recovery(const Host& host, const std::vector<broker::wal::RecoveryReport>& reports,
@@ -87,7 +80,7 @@ private:
     void observe(const Host& host, NodeChange change) const;
 
     Setting setting_;
-    RunChecks& checks_;
+    Oracle& oracle_;
     Cluster& cluster_;
     Disks& disks_;
     Machines& machines_;

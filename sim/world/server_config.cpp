@@ -3,7 +3,7 @@
 
 #include "broker_core/base/hash.h"
 #include "sim/clients/batch_compression.h"
-#include "sim/world/host.h"
+#include "sim/oracle/host.h"
 
 namespace brokersim {
 

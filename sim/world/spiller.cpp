@@ -11,7 +11,7 @@ void Spiller::spill_if_due() {
     }
     SpillFile& file = *spilling_.file;
     std::uint64_t written_bytes = 0;
-    for (const Host& host : hosts_) {
+    for (const Host& host : oracle_.hosts) {
         written_bytes += host.disk->files().contents().written_bytes();
     }
     // A spill visits the data of the whole run, so the interval must grow with the run.
@@ -21,14 +21,14 @@ void Spiller::spill_if_due() {
         return;
     }
     moved_bytes_ = written_bytes + file.read_bytes();
-    for (const Host& host : hosts_) {
+    for (const Host& host : oracle_.hosts) {
         host.disk->files().spill(file);
     }
-    checks_.truth().spill(file);
-    for (const PartitionModel& partition : checks_.model().partitions) {
+    oracle_.truth().spill(file);
+    for (const PartitionModel& partition : oracle_.model().partitions) {
         partition.spill(file);
     }
-    checks_.publish(MemorySpilled{file});
+    oracle_.publish(MemorySpilled{file});
 }
 
 }  // namespace brokersim

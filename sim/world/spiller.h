@@ -1,9 +1,8 @@
 // Spiller: decides when a run moves its old data to the spill file, and moves it.
 #pragma once
 
-#include "sim/world/host.h"
+#include "sim/oracle/oracle.h"
 #include "sim/world/intervention.h"
-#include "sim/world/run_checks.h"
 
 #include <cstdint>
 #include <utility>
@@ -12,16 +11,14 @@ namespace brokersim {
 
 class Spiller {
 public:
-    Spiller(Spilling spilling, const Hosts& hosts, RunChecks& checks)
-        : spilling_{std::move(spilling)}, hosts_{hosts}, checks_{checks} {}
+    Spiller(Spilling spilling, Oracle& oracle) : spilling_{std::move(spilling)}, oracle_{oracle} {}
 
     /// Call only between two events: a spill invalidates all references to the data.
     void spill_if_due();
 
 private:
     Spilling spilling_;
-    const Hosts& hosts_;
-    RunChecks& checks_;
+    Oracle& oracle_;
     /// Bytes written to the disks plus bytes read back from the spill file, at the last spill.
     std::uint64_t moved_bytes_ = 0;
 };

@@ -8,9 +8,6 @@
 #include "sim/kernel/machines.h"
 #include "sim/observer.h"
 #include "sim/world/announcements.h"
-#include "sim/world/check_place.h"
-#include "sim/world/cluster.h"
-#include "sim/world/manifest_rule.h"
 #include "sim/world/processes.h"
 #include "sim/world/topic_lives.h"
 
@@ -68,16 +65,6 @@ void unlink_lost_logs(Host& host) {
 
 }  // namespace
 
-Steps::Steps(const Setting& setting, RunChecks& checks, Cluster& cluster, Processes& processes,
-             TopicLives& lives, FaultEngine& faults, Announcements& announcements)
-    : setting_{setting},
-      checks_{checks},
-      cluster_{cluster},
-      processes_{processes},
-      lives_{lives},
-      faults_{faults},
-      announcements_{announcements} {}
-
 void Steps::step(Host& host, const broker::Event& event) {
     if (host.node()->over()) {
         // The node has exited and awaits its cleanup. A fault that its exit triggered can still
@@ -93,50 +80,22 @@ void Steps::step(Host& host, const broker::Event& event) {
         // The rules judge the event as the node got it.
         host.process.event = &host.process.server->step(clock, event);
     } catch (const CheckTripped& tripped) {
-        on_tripped_check(host, tripped.failure);
+        bool const excused = oracle_.excuses(host, tripped.failure);
+        setting_.trace.line(
+            [&] { return fmt::format("n{} CHECK {}", host.number, tripped.failure.condition); });
+        processes_.end_tripped(host, excused);
         host.process.event = nullptr;
         return;
     }
     if (host.limits.memory.any()) {
         credit_memory(host);
     }
-    if (host.node()->facts().empty() || keeps_new_entries(host)) {
+    if (host.node()->facts().empty() || oracle_.on_facts(host, *host.process.event)) {
         after_step(host, {*host.process.event, clock, submitted, began_in});
     } else {
         processes_.end_tripped(host, false);
     }
     host.process.event = nullptr;
-}
-
-bool Steps::keeps_new_entries(const Host& host) {
-    for (const broker::Fact& fact : host.node()->facts()) {
-        const broker::Replica* const replica =
-            fact.kind == broker::FactKind::appended ? host.serving(fact.partition) : nullptr;
-        if (replica != nullptr && fact.index <= replica->raft().log().start()) {
-            require(checks_.violations(), "R25.compacted", false, host.number,
-                    "compacted entry {} of {} in the step that appended it, before any write could "
-                    "complete",
-                    fact.index, setting_.topics.label(fact.partition));
-            return false;
-        }
-    }
-    return true;
-}
-
-void Steps::on_tripped_check(Host& host, const broker::CheckFailure& failure) {
-    bool const excused = failure.takes_quorum && checks_.losses().silently_exceeded();
-    auto const text = [&] {
-        return fmt::format("{}:{}: {} failed in {}", file_of(failure), failure.line,
-                           failure.condition, failure.function);
-    };
-    if (failure.rule != nullptr) {
-        checks_.violations().add(failure.rule, host.number, text);
-    } else if (!excused) {
-        checks_.violations().add_check(place_of(failure), host.number, text);
-    }
-    setting_.trace.line(
-        [&] { return fmt::format("n{} CHECK {}", host.number, failure.condition); });
-    processes_.end_tripped(host, excused);
 }
 
 void Steps::credit_memory(Host& host) {
@@ -152,7 +111,6 @@ void Steps::credit_memory(Host& host) {
     std::uint32_t const incarnation = host.incarnation;
     if (!node.facts().empty()) {
         trace_facts(host);
-        cluster_.past_roles().on_step(host, done.event);
         if (!host.process.recovered) [[unlikely]] {
             unlink_lost_logs(host);
         }
@@ -163,10 +121,10 @@ void Steps::credit_memory(Host& host) {
     bool const damage_met =
         host.disk->faults().damage.bad_reads() > host.process.trouble_before.damage;
     const ProcessTimers::Timer& timer = host.running.timers.next();
-    if (checks_.enabled()) {
+    if (oracle_.enabled()) {
         BrokerStep const step{done.event, done.clock, damage_met, done.began_in,
                               timer.is_late ? timer.deadline : Time::never()};
-        for (PartitionId const replaced : checks_.stream().on_step(host.number, node, step)) {
+        for (PartitionId const replaced : oracle_.stream().on_step(host.number, node, step)) {
             setting_.declare_loss(replaced);
         }
     }
@@ -186,14 +144,14 @@ void Steps::credit_memory(Host& host) {
         release_effects(host);
     }
     if (!node.over()) {
-        checks_.publish(StepEnded{{host.number, node, done.clock.monotonic}, done.event});
+        oracle_.publish(StepEnded{{host.number, node, done.clock.monotonic}, done.event});
     }
     if (has_news) [[unlikely]] {
         for (const broker::Fact& fact : node.facts()) {
             if (fact.kind == broker::FactKind::deleted) {
-                checks_.publish(ReplicaDeleted{host.number, incarnation, fact.partition});
-            } else if (fact.kind == broker::FactKind::serving && checks_.enabled()) {
-                check_listed(host, setting_.topics, fact.partition, checks_.violations());
+                oracle_.publish(ReplicaDeleted{host.number, incarnation, fact.partition});
+            } else if (fact.kind == broker::FactKind::serving && oracle_.enabled()) {
+                oracle_.check_listed(host, fact.partition);
             }
         }
     }
@@ -267,9 +225,9 @@ void Steps::crash_inside(Host& host, std::uint64_t submitted) {
 void Steps::note_recovered(Host& host) {
     host.process.recovered = true;
     host.disk->files().unlink_lost();
-    checks_.losses().recovered(host.number);
+    oracle_.losses().recovered(host.number);
     for (const broker::PartitionInfo& info : setting_.topics.partitions()) {
-        if (checks_.losses().take_unsynced_cut(host.number, info.id)) {
+        if (oracle_.losses().take_unsynced_cut(host.number, info.id)) {
             setting_.declare_loss(info.id);
         }
     }
@@ -309,7 +267,7 @@ void Steps::release_effects(Host& host) {
         for (const Effect& effect : effects) {
             if (effect.kind == Effect::Kind::response &&
                 setting_.network.connections().at(effect.to).reaches(host.incarnation)) {
-                checks_.publish(ConnectionServed{setting_.network.connections().at(effect.to)});
+                oracle_.publish(ConnectionServed{setting_.network.connections().at(effect.to)});
             }
         }
     }
@@ -321,8 +279,8 @@ void Steps::release_effects(Host& host) {
 
 [[gnu::always_inline]] inline void Steps::send_datagram(const Host& host, Effect& effect) {
     constexpr std::size_t traced_bytes = 64;
-    if (checks_.enabled()) {
-        checks_.stream().on_datagram(host.number, effect.bytes);
+    if (oracle_.enabled()) {
+        oracle_.stream().on_datagram(host.number, effect.bytes);
     }
     setting_.trace.fold(broker::hash_bytes(
         ByteSpan{effect.bytes}.first(std::min(effect.bytes.size(), traced_bytes))));
@@ -336,10 +294,7 @@ void Steps::release_effects(Host& host) {
 
 inline void Steps::respond(Host& host, Effect& effect) {
     Connection& connection = setting_.network.connections().at(effect.to);
-    require(checks_.violations(), "B13", !connection.closed_by_broker, host.number,
-            "answered on a connection that it had closed");
-    if (!require(checks_.violations(), "B13", !connection.expected.empty(), host.number,
-                 "sent a response without a request")) {
+    if (!oracle_.awaits_response(host, connection)) {
         send_response(host, effect, RequestTag{}, {});
         return;
     }
@@ -351,18 +306,11 @@ inline void Steps::respond(Host& host, Effect& effect) {
         setting_.trace.observer()->on_answer_sent(host.number, host.incarnation, effect.to, tag,
                                                   payload);
     }
-    RunChecks::Answer const answer =
-        checks_.on_response(host.at(setting_.now()), tag, payload, setting_.phase == Phase::drain);
-    if (answer.has_records) {
-        require(checks_.violations(), "L8.room", --host.network.memory_of(effect.to).claims >= 0,
-                host.number, "answered fetch {} with records for which it was granted no memory",
-                tag.correlation_id);
-    }
-    send_response(host, effect, tag, answer);
+    send_response(host, effect, tag, oracle_.on_response(host, effect.to, tag, payload));
 }
 
 void Steps::send_response(Host& host, Effect& effect, const RequestTag& tag,
-                          const RunChecks::Answer& answer) {
+                          const Oracle::Answer& answer) {
     setting_.trace.fold(broker::hash_bytes(effect.bytes));
     if (!setting_.network.connections().respond(effect.to, std::move(effect.bytes), answer.epoch,
                                                 tag, answer.stored)) {
@@ -375,7 +323,7 @@ void Steps::send_response(Host& host, Effect& effect, const RequestTag& tag,
 
 void Steps::close(const Host& host, std::uint32_t id) {
     Connection& connection = setting_.network.connections().at(id);
-    checks_.publish(ConnectionClosing{host.at(setting_.now()), id, connection});
+    oracle_.publish(ConnectionClosing{host.at(setting_.now()), id, connection});
     connection.known_to_broker = false;
     setting_.network.connections().close_by_broker(id);
 }

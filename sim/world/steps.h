@@ -5,24 +5,27 @@
 // notified, and the timer for the node's next deadline is set.
 #pragma once
 
-#include "sim/clients/setting.h"
-#include "sim/world/host.h"
-#include "sim/world/run_checks.h"
+#include "sim/oracle/oracle.h"
 
 #include <cstdint>
 
 namespace brokersim {
 
 class Announcements;
-class Cluster;
 class FaultEngine;
 class Processes;
 class TopicLives;
 
 class Steps {
 public:
-    Steps(const Setting& setting, RunChecks& checks, Cluster& cluster, Processes& processes,
-          TopicLives& lives, FaultEngine& faults, Announcements& announcements);
+    Steps(Oracle& oracle, Processes& processes, TopicLives& lives, FaultEngine& faults,
+          Announcements& announcements)
+        : setting_{oracle},
+          oracle_{oracle},
+          processes_{processes},
+          lives_{lives},
+          faults_{faults},
+          announcements_{announcements} {}
 
     /// Gives the event to the host's node. The process may be gone afterwards.
     void step(Host& host, const broker::Event& event);
@@ -34,10 +37,6 @@ private:
     void release_effects(Host& host);
     /// Lets the connection claim memory a moment later.
     void await_room(const Host& host, std::uint32_t id);
-    void on_tripped_check(Host& host, const broker::CheckFailure& failure);
-    /// Reports R25 and returns false if the step compacted an entry that it had just appended. The
-    /// invariants read new entries after the step, so they cannot follow such a node.
-    [[nodiscard]] bool keeps_new_entries(const Host& host);
     /// Marks the memory limit as effective if it made a request wait.
     void credit_memory(Host& host);
     /// The inputs of a step: its event, the node's clock, the number of disk operations submitted
@@ -58,12 +57,11 @@ private:
     void send_datagram(const Host& host, Effect& effect);
     void respond(Host& host, Effect& effect);
     void send_response(Host& host, Effect& effect, const RequestTag& tag,
-                       const RunChecks::Answer& answer);
+                       const Oracle::Answer& answer);
     void set_reading(std::uint32_t connection, bool reads) const;
 
     Setting setting_;
-    RunChecks& checks_;
-    Cluster& cluster_;
+    Oracle& oracle_;
     Processes& processes_;
     TopicLives& lives_;
     FaultEngine& faults_;

@@ -3,9 +3,6 @@
 
 #include "sim/oracle/datagram_partition.h"
 #include "sim/world/client_set.h"
-#include "sim/world/cluster.h"
-#include "sim/world/lost_majority.h"
-#include "sim/world/progress_rule.h"
 #include "sim/world/steps.h"
 
 #include <fmt/core.h>
@@ -15,8 +12,6 @@
 
 namespace brokersim {
 
-using broker::PartitionId;
-
 namespace {
 
 /// The request number of every admin request that is repeated. Other requests are numbered by their
@@ -24,12 +19,12 @@ namespace {
 constexpr std::uint32_t asked_again = UINT32_MAX;
 
 /// The committed entries that none of the voters stores.
-std::vector<LossLedger::EntryKey> entries_lacked(const RunChecks& checks, PartitionId partition,
+std::vector<LossLedger::EntryKey> entries_lacked(const Oracle& oracle, PartitionId partition,
                                                  const std::vector<broker::Member>& voters) {
-    const InfoLog& committed = checks.model()[partition].committed;
+    const InfoLog& committed = oracle.model()[partition].committed;
     auto const is_stored = [&](LogIndex index) {
         return std::ranges::any_of(voters, [&](const broker::Member& voter) {
-            return checks.truth()
+            return oracle.truth()
                 .stored_log(voter.id.value(), partition)
                 .holds(index, committed.at(index)->chain);
         });
@@ -42,42 +37,57 @@ std::vector<LossLedger::EntryKey> entries_lacked(const RunChecks& checks, Partit
     return lacked;
 }
 
+bool can_win(const broker::raft::Raft& candidate, const Hosts& hosts,
+             broker::PartitionId partition) {
+    auto const grants = [&](const broker::Member& voter) {
+        const Host& host = hosts[voter.id.value() - 1];
+        const broker::Replica* const replica = host.serving(partition);
+        // A broker without a replica creates one for the vote request, and grants the vote.
+        return host.disk_uuid == voter.disk &&
+               (replica == nullptr || (replica->raft().ballot().can_vote() &&
+                                       log_rank(replica->raft()) <= log_rank(candidate)));
+    };
+    return candidate.is_electable() && has_quorum(candidate.configuration(), grants);
+}
+
+/// Whether the log holds every entry that a replica knows to be committed. Once the majority is
+/// lost, a later last term does not prove this (Raft paper, figure 8).
+bool holds_all_commits(const broker::raft::Log& log, const Hosts& hosts,
+                       broker::PartitionId partition) {
+    return std::ranges::all_of(hosts, [&](const Host& host) {
+        const broker::Replica* const other = host.serving(partition);
+        if (other == nullptr) {
+            return true;
+        }
+        broker::LogIndex const anchor = other->raft().anchor();
+        return anchor < log.start() || log.matches(anchor, other->raft().log().term_at(anchor));
+    });
+}
+
 }  // namespace
 
-TopicLives::TopicLives(const Setting& setting, RunChecks& checks, Cluster& cluster, Steps& steps,
-                       ClientSet& clients, ProgressRule& progress)
-    : setting_{setting},
-      checks_{checks},
-      cluster_{cluster},
+TopicLives::TopicLives(Oracle& oracle, Hosts& hosts, Steps& steps, ClientSet& clients)
+    : oracle_{oracle},
+      hosts_{hosts},
       steps_{steps},
       clients_{clients},
-      progress_{progress},
-      partitions_(setting.topics.partitions().size()) {
-    for (const broker::PartitionInfo& info : setting.topics.partitions()) {
-        if (!setting.topics.topic_of(info.id).created_later) {
+      partitions_(oracle.topics.partitions().size()) {
+    for (const broker::PartitionInfo& info : oracle.topics.partitions()) {
+        if (oracle.life(info.id).exists) {
             existing_.push_back(info.id.value());
         }
     }
 }
 
-bool TopicLives::exists(PartitionId partition) const {
-    return std::binary_search(existing_.begin(), existing_.end(), partition.value());
-}
-
 std::vector<std::uint32_t> TopicLives::user_partitions() const {
     std::vector<std::uint32_t> partitions = existing_;
-    std::erase(partitions, setting_.config.offsets_partition);
+    std::erase(partitions, oracle_.config.offsets_partition);
     return partitions;
-}
-
-bool TopicLives::any_deleted() const {
-    return std::any_of(partitions_.begin(), partitions_.end(),
-                       [](const Partition& partition) { return partition.deleted; });
 }
 
 std::vector<std::uint32_t> TopicLives::partitions_of(std::uint32_t topic) const {
     std::vector<std::uint32_t> partitions;
-    for (const broker::PartitionInfo& info : setting_.topics.partitions()) {
+    for (const broker::PartitionInfo& info : oracle_.topics.partitions()) {
         if (info.topic == topic) {
             partitions.push_back(info.id.value());
         }
@@ -88,7 +98,7 @@ std::vector<std::uint32_t> TopicLives::partitions_of(std::uint32_t topic) const 
 std::vector<std::uint32_t> TopicLives::existing_topics() const {
     std::vector<std::uint32_t> topics;
     for (std::uint32_t const partition : existing_) {
-        std::uint32_t const topic = setting_.topics.partition(PartitionId{partition}).topic;
+        std::uint32_t const topic = oracle_.topics.partition(PartitionId{partition}).topic;
         if (topics.empty() || topics.back() != topic) {  // the partitions of a topic are adjacent
             topics.push_back(topic);
         }
@@ -98,11 +108,11 @@ std::vector<std::uint32_t> TopicLives::existing_topics() const {
 
 std::optional<std::uint32_t> TopicLives::topic_named(std::string_view name) const {
     for (std::uint32_t const partition : existing_) {
-        std::string_view const own = setting_.topics.topic_of(PartitionId{partition}).name;
-        bool const is_again = setting_.topics.topic_of(PartitionId{partition}).created_later &&
+        std::string_view const own = oracle_.topics.topic_of(PartitionId{partition}).name;
+        bool const is_again = oracle_.topics.topic_of(PartitionId{partition}).created_later &&
                               own.substr(0, own.rfind('#')) == name;
         if (own == name || is_again) {
-            return setting_.topics.partition(PartitionId{partition}).topic;
+            return oracle_.topics.partition(PartitionId{partition}).topic;
         }
     }
     return std::nullopt;
@@ -113,70 +123,62 @@ std::optional<std::uint32_t> TopicLives::topic_named(std::string_view name) cons
 
 void TopicLives::on_step(const Host& host) {
     for (const broker::Fact& fact : host.node()->facts()) {
-        Partition const& partition = partitions_[fact.partition.value()];
+        PartitionLife& life = oracle_.life(fact.partition);
         if (fact.kind == broker::FactKind::admin_accepted) {
             ++accepted_[fact.number];
         }
-        if (fact.kind == broker::FactKind::deleted && partition.deletion_accepted &&
-            !partition.deleted) {
+        if (fact.kind == broker::FactKind::deleted &&
+            partitions_[fact.partition.value()].deletion_accepted && !life.is_deleted) {
             on_deleted(fact.partition);
         }
         if (fact.kind == broker::FactKind::serving &&
-            setting_.topics.topic_of(fact.partition).created_later && !partition.deleted) {
+            oracle_.topics.topic_of(fact.partition).created_later && !life.is_deleted) {
             // One more replica has joined, so restart the time in which the partition must make
             // progress (L6).
-            progress_.disturb(fact.partition);
+            life.is_disturbed = true;
             on_created(fact.partition);
         }
     }
 }
 
 void TopicLives::on_created(PartitionId partition) {
-    if (exists(partition) || setting_.phase == Phase::drain || setting_.phase == Phase::done) {
+    if (oracle_.life(partition).exists || oracle_.phase == Phase::drain ||
+        oracle_.phase == Phase::done) {
         return;
     }
+    oracle_.life(partition).exists = true;
     existing_.insert(std::upper_bound(existing_.begin(), existing_.end(), partition.value()),
                      partition.value());
-    setting_.trace.line(
-        [&] { return fmt::format("-- {} exists", setting_.topics.label(partition)); });
+    oracle_.trace.line(
+        [&] { return fmt::format("-- {} exists", oracle_.topics.label(partition)); });
     clients_.on_created(partition.value());
 }
 
 void TopicLives::on_deleted(PartitionId partition) {
-    partitions_[partition.value()].deleted = true;
+    oracle_.life(partition).exists = false;
+    oracle_.life(partition).is_deleted = true;
     std::erase(existing_, partition.value());
-    setting_.trace.line(
-        [&] { return fmt::format("-- {} is deleted", setting_.topics.label(partition)); });
-    setting_.recorder.history().deleted(setting_.now_ns(),
-                                        setting_.recorder.key(partition.value()));
-    if (setting_.phase != Phase::run) {
+    oracle_.trace.line(
+        [&] { return fmt::format("-- {} is deleted", oracle_.topics.label(partition)); });
+    oracle_.recorder.history().deleted(oracle_.now_ns(), oracle_.recorder.key(partition.value()));
+    if (oracle_.phase != Phase::run) {
         notify_deletions();
     }
 }
 
 void TopicLives::notify_deletions() {
     for (std::uint32_t partition = 0; partition < partitions_.size(); ++partition) {
-        if (partitions_[partition].deleted) {
+        if (oracle_.life(PartitionId{partition}).is_deleted) {
             clients_.on_deleted(partition);
         }
     }
-}
-
-bool TopicLives::is_begun(const broker::PartitionInfo& info) const {
-    std::vector<std::uint32_t> const parts = partitions_of(info.topic);
-    return std::any_of(parts.begin(), parts.end(), [&](std::uint32_t part) {
-        return exists(PartitionId{part}) ||
-               std::any_of(cluster_.hosts().begin(), cluster_.hosts().end(), [&](const Host& host) {
-                   return host.replica(PartitionId{part}) != nullptr;
-               });
-    });
 }
 
 // ---------------------------------------------------------------------------------------------
 // The administrator
 
 bool TopicLives::ask(Host& host, const broker::AdminRequested& request) {
-    progress_.disturb(request.partition);
+    oracle_.life(request.partition).is_disturbed = true;
     // Detect acceptance by a counter, not by the node's list of facts: the step may trigger another
     // step of the same host, which overwrites that list.
     std::uint64_t const accepted_before = accepted_[request.number];
@@ -186,56 +188,43 @@ bool TopicLives::ask(Host& host, const broker::AdminRequested& request) {
 
 bool TopicLives::create_partition(std::uint32_t index, std::uint32_t partition,
                                   std::uint32_t element) {
-    Host& host = cluster_[index];
+    Host& host = hosts_[index];
     PartitionId const id{partition};
-    bool const receives = cluster_.is_up(index) && !host.inbox.pauses.any() && !host.left_behind;
+    bool const receives = host.is_healed() && !host.running.stopping && !host.inbox.pauses.any();
     return receives && host.replica(id) == nullptr &&
            ask(host, broker::AdminRequested{element, id, broker::CreatePartition{}});
 }
 
-bool TopicLives::check_self_transfer(Host& host, const broker::AdminRequested& request) {
-    broker::AdminRequested senseless = request;
-    senseless.what = broker::TransferLeadership{broker::BrokerId{host.number}};
-    bool const accepted = ask(host, senseless);
-    if (!host.up()) {
-        return false;
-    }
-    checks_.violations().checked(Rule::r26);
-    if (accepted) {
-        checks_.violations().add("R26.target", host.number, [&] {
-            return fmt::format("n{} accepts to transfer the leadership of {} to itself",
-                               host.number, setting_.topics.label(request.partition));
-        });
-    }
-    return true;
-}
-
 bool TopicLives::administrate(const broker::AdminRequested& request) {
-    std::optional<std::uint32_t> const leader = cluster_.leader_of(request.partition.value());
-    if (!leader || cluster_[*leader].inbox.pauses.any()) {
+    const Host* const leader = oracle_.leader_of(request.partition);
+    if (leader == nullptr || leader->inbox.pauses.any()) {
         return false;
     }
+    Host& host = hosts_[leader->index()];
     if (const auto* const records = std::get_if<broker::DeleteRecords>(&request.what)) {
-        std::int64_t& asked = checks_.model()[request.partition].promises.deletion_asked;
+        std::int64_t& asked = oracle_.model()[request.partition].promises.deletion_asked;
         asked = std::max(asked, records->before.value());
     }
-    if (std::holds_alternative<broker::TransferLeadership>(request.what) &&
-        !check_self_transfer(cluster_[*leader], request)) {
-        return false;
+    if (std::holds_alternative<broker::TransferLeadership>(request.what)) {
+        // First asks for a transfer to the leader itself, which it must refuse.
+        bool const accepted = ask(host, {request.number, request.partition,
+                                         broker::TransferLeadership{host.member().id}});
+        if (!host.up()) {
+            return false;
+        }
+        oracle_.check_self_transfer(host, request.partition, accepted);
     }
-    bool const deletes = std::holds_alternative<broker::DeletePartition>(request.what);
-    bool const accepted = ask(cluster_[*leader], request);
-    if (deletes && accepted) {
-        Partition& partition = partitions_[request.partition.value()];
-        partition.deletion_accepted = true;
-        partition.deletion_demanded = true;
+    bool const accepted = ask(host, request);
+    if (accepted && std::holds_alternative<broker::DeletePartition>(request.what)) {
+        partitions_[request.partition.value()].deletion_accepted = true;
+        oracle_.life(request.partition).is_deletion_demanded = true;
     }
     return accepted;
 }
 
 bool TopicLives::force_members(std::uint32_t index, std::uint32_t partition,
                                const broker::ForceMembers& left, std::uint32_t element) {
-    Host& host = cluster_[index];
+    Host& host = hosts_[index];
     // A request to one host may set off the crash of another one.
     if (!host.up() || host.inbox.pauses.any()) {
         return false;
@@ -246,53 +235,71 @@ bool TopicLives::force_members(std::uint32_t index, std::uint32_t partition,
                          host.node()->state() == broker::NodeState::running &&
                          replica->raft().leader() == broker::BrokerId{};
     broker::Term const own_term = replica != nullptr ? replica->raft().term() : broker::Term{};
-    checks_.model()[id].forced.emplace(
+    oracle_.model()[id].forced.emplace(
         broker::raft::forced_term(std::max(own_term, left.highest_term), left.voters.front().id),
         left.voters);
-    checks_.model()[id].let_go_on();
+    oracle_.model()[id].let_go_on();
     // Declare the loss of entries as legal before sending the request: the host may crash in the
     // same step, with its new state already on disk.
     LossLedger::Excuses before =
-        checks_.losses().declare_gone(host.number, id, entries_lacked(checks_, id, left.voters));
+        oracle_.losses().declare_gone(host.number, id, entries_lacked(oracle_, id, left.voters));
     bool const accepted = ask(host, broker::AdminRequested{element, id, left});
     if (!accepted) {
-        checks_.losses().take_back(host.number, id, std::move(before));
-    } else if (was_deleted(id)) {
+        oracle_.losses().take_back(host.number, id, std::move(before));
+    } else if (oracle_.life(id).is_deleted) {
         note_revival(host, id);
     }
     if (is_owed && host.serving(id) != nullptr) {
-        check_forced(host, id);
+        oracle_.check_forced(host, id);
     }
     return accepted;
 }
 
-void TopicLives::check_forced(const Host& host, PartitionId partition) {
-    const broker::raft::Raft& raft = host.serving(partition)->raft();
-    checks_.violations().checked(Rule::r26);
-    if (!raft.is_electable() ||
-        raft.configuration() !=
-            broker::raft::Configuration{{cluster_.member(host.index())}, {}, {}}) {
-        checks_.violations().add("R26.forced", host.number, [&] {
-            return fmt::format(
-                "n{} knows no leader of {} and was forced to continue alone, but cannot elect "
-                "itself",
-                host.number, setting_.topics.label(partition));
-        });
-    }
-}
-
-std::optional<ForcedOrder> TopicLives::replica_to_force(std::uint32_t partition) const {
+// Chooses the host with the most up-to-date log among those that hold every entry that any replica
+// knows to be committed. Chooses none unless all brokers serve and no replica leads or can win an
+// election. Nor if the forced term would be below that of an earlier forced election that no
+// replica remembers: the invariants order logs by their terms, so they could not judge such a run.
+std::optional<ForcedOrder> TopicLives::replica_to_force(std::uint32_t number) const {
+    PartitionId const partition{number};
     auto const is_of_leader = [partition](const DatagramInFlight& datagram) {
         return (datagram.word & (bit_of(MessageWord::appends) | bit_of(MessageWord::heartbeats) |
                                  bit_of(MessageWord::snapshot_chunks))) != 0 &&
-               datagram_partition(datagram.bytes) == PartitionId{partition};
+               datagram_partition(datagram.bytes) == partition;
     };
-    if (cluster_.leader_of(partition) ||
-        std::ranges::any_of(setting_.network.datagrams().in_flight(), is_of_leader)) {
+    if (oracle_.leader_of(partition) != nullptr ||
+        std::ranges::any_of(oracle_.network.datagrams().in_flight(), is_of_leader)) {
         return std::nullopt;  // while a leader is active, the logs may still grow
     }
-    return choose_forced_leader(cluster_.hosts(), PartitionId{partition},
-                                cluster_.past_roles().of(partition).highest_term);
+    auto const raft_of = [partition](const Host& host) -> const broker::raft::Raft& {
+        return host.serving(partition)->raft();
+    };
+    const Host* furthest = nullptr;
+    broker::Term highest_term;
+    for (const Host& host : hosts_) {
+        if (!host.up() || !host.node()->serving() || host.inbox.pauses.any()) {
+            return std::nullopt;
+        }
+        if (host.serving(partition) == nullptr) {
+            continue;
+        }
+        if (raft_of(host).is_leader() || can_win(raft_of(host), hosts_, partition)) {
+            return std::nullopt;
+        }
+        highest_term = std::max(highest_term, raft_of(host).term());
+        // A replica that is still in term 0 is no candidate, because brokerd does not force such a
+        // replica to lead.
+        bool const is_new = raft_of(host).term() == broker::Term{};
+        if (!is_new && holds_all_commits(raft_of(host).log(), hosts_, partition) &&
+            (furthest == nullptr || log_rank(raft_of(host)) > log_rank(raft_of(*furthest)))) {
+            furthest = &host;
+        }
+    }
+    if (furthest == nullptr ||
+        broker::raft::forced_term(highest_term, broker::BrokerId{furthest->number}) <
+            oracle_.life(partition).highest_term) {
+        return std::nullopt;
+    }
+    return ForcedOrder{furthest->index(), highest_term};
 }
 
 // Records that a forced reconfiguration may revive a deleted partition, which counts as exceeding
@@ -301,26 +308,53 @@ std::optional<ForcedOrder> TopicLives::replica_to_force(std::uint32_t partition)
 void TopicLives::note_revival(const Host& host, PartitionId partition) {
     std::string const reason =
         fmt::format("a forced reconfiguration of n{} may revive {}, which was deleted", host.number,
-                    setting_.topics.label(partition));
+                    oracle_.topics.label(partition));
     if (!std::exchange(partitions_[partition.value()].was_forced, true)) {
-        checks_.losses().note_excess({setting_.now(), reason}, false);
+        oracle_.losses().note_excess({oracle_.now(), reason}, false);
     }
-    setting_.recorder.declare_loss(setting_.now_ns(), partition.value(), reason);
+    oracle_.recorder.declare_loss(oracle_.now_ns(), partition.value(), reason);
 }
 
 void TopicLives::repeat_requests() {
-    for (const broker::PartitionInfo& info : setting_.topics.partitions()) {
-        if (is_to_be_deleted(info.id) && !was_deleted(info.id)) {
+    for (const broker::PartitionInfo& info : oracle_.topics.partitions()) {
+        const PartitionLife& life = oracle_.life(info.id);
+        if (life.is_deletion_demanded && !life.is_deleted) {
             administrate(broker::AdminRequested{asked_again, info.id, broker::DeletePartition{}});
         }
-        if (!setting_.topics.topic_of(info.id).created_later || was_deleted(info.id) ||
-            !is_begun(info)) {
+        if (!oracle_.topics.topic_of(info.id).created_later || life.is_deleted ||
+            !oracle_.is_begun(info)) {
             continue;
         }
         for (broker::BrokerId const replica : info.replicas) {
             create_partition(replica.value() - 1, info.id.value(), asked_again);
         }
     }
+}
+
+AdminControl::Reply TopicLives::reassign(const MoveOrder& order) {
+    for (std::size_t i = 0; i < hosts_.size(); ++i) {
+        const Host& host = hosts_[(order.element + i) % hosts_.size()];
+        if (host.up() && !host.inbox.pauses.any()) {
+            oracle_.life(order.partition).is_disturbed = true;
+            clients_.admin()->reassign(order, host.index());
+            return Reply::pending;
+        }
+    }
+    return Reply::refused;
+}
+
+void TopicLives::request(std::uint32_t element, std::uint32_t host, RequestWord word,
+                         std::uint64_t seed) {
+    // Only a leader looks into batches.
+    std::vector<std::uint32_t> partitions = user_partitions();
+    std::erase_if(partitions, [&](std::uint32_t id) {
+        return oracle_.leader_of(PartitionId{id}) != &hosts_[host];
+    });
+    if (partitions.empty()) {
+        partitions = user_partitions();
+    }
+    PartitionId const partition{partitions.empty() ? 0 : partitions[seed % partitions.size()]};
+    clients_.admin()->request(element, host, word, partition, seed);
 }
 
 }  // namespace brokersim

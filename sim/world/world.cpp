@@ -4,11 +4,6 @@
 #include "broker_core/base/hash.h"
 #include "sim/observer.h"
 #include "sim/world/accounting.h"
-#include "sim/world/disk_drain.h"
-#include "sim/world/memory_rule.h"
-#include "sim/world/settle_budget.h"
-#include "sim/world/space_rule.h"
-#include "sim/world/usual_events.h"
 
 namespace brokersim {
 namespace {
@@ -16,6 +11,8 @@ namespace {
 constexpr Duration look_every{25'000'000};  // while settling and draining
 // The number of events between two checks for a livelock.
 constexpr std::uint64_t livelock_check_every = 1U << 17U;
+// A generous factor, so that a burst of events early in a run is not taken for a livelock.
+constexpr std::uint64_t livelock_margin = 4;
 
 /// The disks that the cluster is formed with.
 std::vector<broker::DiskUuid> disks_of(const RunConfig& config) {
@@ -35,9 +32,9 @@ World::World(const RunConfig& config, const Checks& checks, Trace& trace,
       recorder_{config.run_id, topics_, clients_of(config)},
       setting_{context(), topics_, recorder_},
       parts_{setting_, checks, *this},
-      power_cuts_{setting_,         parts_.checks,          parts_.cluster,
+      power_cuts_{setting_,         parts_.oracle,          parts_.cluster,
                   parts_.processes, intervention.power_cut, intervention.disk_events},
-      spiller_{intervention.spilling, parts_.cluster.hosts(), parts_.checks},
+      spiller_{intervention.spilling, parts_.oracle},
       metrics_{(config.warm_up + config.virtual_time) /
                static_cast<std::int64_t>(MetricsSampler::samples_max)} {
     recorder_.history().config.retention = deletes_records(config_);
@@ -51,27 +48,27 @@ World::World(const RunConfig& config, const Checks& checks, Trace& trace,
 
 World::Driven World::begin() {
     if (trace_.observer() != nullptr) {
-        trace_.observer()->begin(topics_, parts_.checks.truth());
+        trace_.observer()->begin(topics_, parts_.oracle.truth());
     }
     parts_.clients.begin();
-    return {parts_.checks.violations(), parts_.machines, parts_.faults, parts_.workload};
+    return {parts_.oracle.violations(), parts_.machines, parts_.faults, parts_.workload};
 }
 
 std::uint64_t World::expected_events() const {
-    return usual_events(setting_, parts_.cluster.hosts(), parts_.workload.turns());
+    return parts_.oracle.usual_events(parts_.workload.turns());
 }
 
 bool World::makes_progress() {
     spiller_.spill_if_due();
     return scheduler_.events() % livelock_check_every != 0 ||
-           !is_livelocked(cluster_events(), expected_events());
+           cluster_events() <= livelock_margin * expected_events();
 }
 
 void World::before_event() {
     if (metrics_.due(scheduler_.now())) {
-        metrics_.add(scheduler_.now(), metrics_of(parts_.cluster.hosts()));
+        metrics_.add(scheduler_.now(), metrics_of(parts_.hosts));
     }
-    if (parts_.checks.enabled() && phase() == Phase::run && parts_.progress.due()) {
+    if (parts_.oracle.enabled() && phase() == Phase::run && parts_.progress.due(scheduler_.now())) {
         parts_.progress.look();
     }
 }
@@ -135,7 +132,7 @@ void World::deliver(const Work& work) {
 // Phases
 
 std::optional<Duration> World::advance() {
-    if (phase() == Phase::settle && parts_.settlement.check()) {
+    if (phase() == Phase::settle && settles()) {
         begin_drain();
         begin_final_read();
     }
@@ -145,11 +142,11 @@ std::optional<Duration> World::advance() {
 }
 
 void World::end_warm_up() {
-    for (const Host& host : parts_.cluster.hosts()) {
+    for (const Host& host : parts_.hosts) {
         if (host.up()) {
             // Consume the probe hits of the warm-up. No trigger is active yet, so they fire
             // nothing.
-            parts_.announcements.poll_probes(host);
+            parts_.announcements.look(host.index(), host.incarnation, host.node()->probes());
         }
     }
 }
@@ -171,33 +168,34 @@ void World::heal() {
     parts_.settlement.begin();
 }
 
-template <class Visit>
-void World::for_each_replica(Visit visit) {
-    for (const Host& host : parts_.cluster.hosts()) {
-        for (const broker::PartitionInfo& info : topics_.partitions()) {
-            const broker::Replica* const replica = host.serving(info.id);
-            if (replica != nullptr && parts_.lives.exists(info.id)) {
-                visit(host.number, *replica);
-            }
+bool World::settles() {
+    auto const heal_all = [this] {
+        parts_.core.heal_all();
+        parts_.settlement.restart_deadline();
+    };
+    if (parts_.core.lacks_quorum()) {
+        heal_all();
+    }
+    parts_.lives.repeat_requests();
+    for (const Host& host : parts_.hosts) {
+        if (host.state == HostState::down) {
+            // A graceful stop was under way when the faults ended, or the broker had refused to
+            // start.
+            parts_.processes.start(host.index());
         }
     }
+    Settlement::State const state = parts_.settlement.check();
+    if (state == Settlement::State::needs_all_hosts) {
+        heal_all();
+    }
+    return state == Settlement::State::over;
 }
 
 void World::begin_final_read() {
     if (!parts_.settlement.stuck() && !parts_.core.chosen()) {
         parts_.clients.set_calm_since(scheduler_.now());
     }
-    for_each_replica([this](std::uint32_t node, const broker::Replica& replica) {
-        const Host& host = parts_.cluster[node - 1];
-        bool const is_excused = parts_.settlement.stuck() || !host.runs_freely(scheduler_.now()) ||
-                                host.left_behind ||
-                                parts_.standstill.is_excused(replica.partition());
-        broker::Instant const clock = host.clock.at(scheduler_.now());
-        AtPartition const at{node, parts_.checks.model()[replica.partition()], clock.monotonic};
-        parts_.checks.publish(ReplicaSettled{
-            {at, *host.node(), replica}, is_excused ? std::nullopt : std::optional{clock.wall}});
-    });
-    check_leaks();
+    parts_.settlement.conclude();
     // Stop all other clients before the final read samples its end offsets. A consumer could
     // otherwise read past them, since retention may still move the high watermark. And in a stuck
     // cluster or an excused partition, producers still wait for responses: a message acknowledged
@@ -207,8 +205,8 @@ void World::begin_final_read() {
     std::uint64_t batches = 0;
     Reader& drain = parts_.clients.drain();
     for (const broker::PartitionInfo& info : topics_.partitions()) {
-        batches += parts_.checks.model()[info.id].committed.last_index().value();
-        if (parts_.standstill.is_excused(info.id)) {
+        batches += parts_.oracle.model()[info.id].committed.last_index().value();
+        if (parts_.settlement.standstill.is_excused(info.id)) {
             drain.leave_out(info.id.value());
         }
     }
@@ -220,17 +218,6 @@ void World::begin_final_read() {
     drain.begin();
 }
 
-void World::check_leaks() {
-    for (const Host& host : parts_.cluster.hosts()) {
-        bool const settled = !parts_.settlement.stuck() && host.runs_freely(scheduler_.now());
-        if (parts_.checks.enabled() && settled && !host.disk->faults().damage.any()) {
-            check_space(host, parts_.checks.model(), setting_, parts_.checks.violations());
-            check_memory(host, parts_.checks.model(), setting_, parts_.checks.violations());
-            parts_.checks.publish(BrokerSettled{host.at(scheduler_.now())});
-        }
-    }
-}
-
 void World::finish(End how, Phase reached) {
     ended_by_watch_ = how == End::by_watch;
     cut_off_ = how != End::complete && !scheduler_.empty() && cluster_events() <= expected_events();
@@ -239,23 +226,17 @@ void World::finish(End how, Phase reached) {
     parts_.clients.set_calm_since(std::nullopt);
     parts_.clients.stop();
     for (const broker::PartitionInfo& info : topics_.partitions()) {
-        if (reached_drain && parts_.checks.enabled() && parts_.standstill.is_excused(info.id) &&
+        if (reached_drain && parts_.oracle.enabled() &&
+            parts_.settlement.standstill.is_excused(info.id) &&
             info.id.value() != config_.offsets_partition) {
-            drain_from_disks(setting_, parts_.checks, parts_.cluster.hosts(), info.id);
+            parts_.oracle.drain_from_disks(info.id);
         }
     }
-    for_each_replica([this](std::uint32_t node, const broker::Replica& replica) {
-        if (replica.partition().value() != config_.offsets_partition) {
-            parts_.checks.on_end(node, replica, scheduler_.now());
-        }
-    });
-    check_work(setting_, parts_.cluster.hosts(), parts_.checks);
-    charge(parts_.checks.violations(), config_.tuning, budgets::events,
-           {.count = cluster_events(), .units = expected_events()});
+    parts_.oracle.on_end(cluster_events(), expected_events());
     // Hash the committed logs too, so that two runs cannot differ there and have the same trace
     // hash.
     for (const broker::PartitionInfo& info : topics_.partitions()) {
-        const InfoLog& committed = parts_.checks.model()[info.id].committed;
+        const InfoLog& committed = parts_.oracle.model()[info.id].committed;
         const EntryInfo* const last = committed.at(committed.last_index());
         trace_.fold(committed.last_index().value());
         trace_.fold(last == nullptr ? 0 : last->chain);
@@ -275,14 +256,14 @@ RunOutcome World::outcome() const {
     outcome.ended_by_watch = ended_by_watch_;
     outcome.stuck = parts_.settlement.stuck();
     outcome.drained = parts_.clients.drain().complete();
-    outcome.excuses = parts_.standstill.excuses();
-    outcome.excesses = parts_.checks.losses().excesses();
+    outcome.excuses = parts_.settlement.standstill.excuses();
+    outcome.excesses = parts_.oracle.losses().excesses();
     outcome.start_failure = parts_.processes.start_failure();
     outcome.failed_starts = parts_.processes.failed_starts();
     outcome.recoveries = parts_.processes.recoveries();
-    outcome.lives = lives_of(parts_.cluster.hosts());
+    outcome.lives = lives_of(parts_.hosts);
     outcome.after_cut = power_cuts_.after_cut();
-    outcome.metrics = summarize(metrics_, metrics_of(parts_.cluster.hosts()));
+    outcome.metrics = summarize(metrics_, metrics_of(parts_.hosts));
     outcome.asked = parts_.workload.asked();
     outcome.unstarted_steps = parts_.workload.unstarted();
     outcome.never_sent = parts_.workload.left_over();
@@ -298,7 +279,7 @@ RunOutcome World::outcome() const {
 }
 
 std::string World::imbalance() const {
-    return brokersim::imbalance(setting_, parts_.checks, parts_.clients);
+    return brokersim::imbalance(parts_.oracle, parts_.clients);
 }
 
 }  // namespace brokersim

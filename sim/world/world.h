@@ -28,7 +28,7 @@ public:
 
     // The results of the run. Requires that run() has returned.
     [[nodiscard]] RunOutcome outcome() const;
-    [[nodiscard]] const Violations& violations() const { return parts_.checks.violations(); }
+    [[nodiscard]] const Violations& violations() const { return parts_.oracle.violations(); }
     [[nodiscard]] const FaultEngine& faults() const { return parts_.faults; }
     [[nodiscard]] Recorder& recorder() { return recorder_; }
     /// Describes the first failed cross-check of the harness (accounting.h); empty if all hold.
@@ -46,12 +46,10 @@ private:
     void finish(End how, Phase reached) override;
 
     void begin_final_read();
-    void check_leaks();
+    /// Keeps the cluster healed. Returns whether it has settled, or its time to do so is over.
+    [[nodiscard]] bool settles();
     /// The upper bound on cluster_events() for a healthy run so far.
     [[nodiscard]] std::uint64_t expected_events() const;
-    /// Calls `visit` with every serving replica of a partition that exists.
-    template <class Visit>
-    void for_each_replica(Visit visit);
 
     broker::Topics topics_;
     Recorder recorder_;

@@ -53,7 +53,7 @@ ROOMS = {
     "faults": {"engine", "devices"},
     "kernel": {"engine", "devices", "rules", "faults"},
     "clients": KERNEL,
-    "oracle": {"engine", "devices", "rules", "clients"},
+    "oracle": KERNEL | {"clients"},
     "drills": {"engine", "devices"},
     "broker_faults": {"engine", "devices", "rules", "faults", "oracle"},
     "world": KERNEL | {"clients", "oracle", "drills", "broker_faults"},
@@ -109,7 +109,9 @@ PUBLIC = {
 
 # A scenario describes its topics with the type that the broker takes: plain data over base/ids.h.
 # The simulated disk shares its reserve of space with the real one, which needs only the contract.
-ALLOWED_FILES = {("scenarios/src/format", "broker_core/broker/topics.h"),
+# The oracle fills in parts of the result of a run, which are plain data too.
+ALLOWED_FILES = {("sim/oracle", "sim/world.h"),
+                 ("scenarios/src/format", "broker_core/broker/topics.h"),
                  ("sim/devices", "broker_core/server/space_reserve.h")}
 
 

@@ -17,7 +17,7 @@ brokersim_test(test_sim SIM_HEADERS
             run/futures_test.cpp run/released_headers_test.cpp run/run_test.cpp
             run/scripted_plan_test.cpp run/shrink_test.cpp run/spilling_test.cpp
             run/story_messages_test.cpp
-            world/accounting_test.cpp world/check_place_test.cpp world/core_heal_test.cpp
+            world/accounting_test.cpp world/core_heal_test.cpp
             clients/batch_compression_test.cpp clients/send_history_test.cpp
             clients/retry_queue_test.cpp
             clients/assignors_test.cpp clients/kafka_system_test.cpp

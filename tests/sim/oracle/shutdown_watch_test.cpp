@@ -1,5 +1,5 @@
 // Tests of L11: how long a graceful stop and its phases may take.
-#include "sim/oracle/shutdown_watch.h"
+#include "sim/oracle/progress_watch.h"
 
 #include <catch2/catch.hpp>
 

@@ -1,5 +1,5 @@
 // Tests of L7: how long a leader whose own disk has stalled may lead.
-#include "sim/oracle/stall_watch.h"
+#include "sim/oracle/progress_watch.h"
 
 #include <catch2/catch.hpp>
 
@@ -9,24 +9,23 @@ namespace {
 using broker::LogIndex;
 using broker::Term;
 
-/// Host 1 of partition 1 is looked at every second; its next entry waits from the first second on.
+/// A leader is looked at every second; its next entry waits from the first second on.
 struct StalledLeader {
     static constexpr Duration window{3'000'000'000};
-    StallWatch watch{3, 2};
-    StallWatch::View view{Term{1}, LogIndex{5}, true};
+    StallWatch watch;
+    Term term{1};
+    LogIndex stored{5};
+    bool should_leave = true;
     std::int64_t second = 0;
 
     [[nodiscard]] Time now() const { return Time{second * 1'000'000'000}; }
-    [[nodiscard]] bool overdue(std::uint32_t partition, std::uint32_t host) const {
-        return watch.overdue(partition, host, window, now());
-    }
     /// Whether the rule fires after this many more looks.
     bool alarms_after(std::int64_t looks) {
         for (std::int64_t i = 0; i < looks; ++i) {
             ++second;
-            watch.look(1, 1, view, now());
+            watch.look(term, stored, should_leave, now());
         }
-        return overdue(1, 1);
+        return watch.stalled.lasted(window, now());
     }
 };
 
@@ -36,23 +35,21 @@ TEST_CASE("L7: a leader that only its own disk holds up may stay for a window", 
     StalledLeader watched;
     CHECK_FALSE(watched.alarms_after(3));
     CHECK(watched.alarms_after(1));
-    CHECK_FALSE(watched.overdue(0, 1));
-    CHECK_FALSE(watched.overdue(1, 0));
 }
 
 TEST_CASE("L7: what gives a leader another window", "[sim]") {
     StalledLeader watched;
     REQUIRE_FALSE(watched.alarms_after(3));
     SECTION("its disk stored an entry, and the next one waits") {
-        watched.view.stored = LogIndex{6};
+        watched.stored = LogIndex{6};
     }
     SECTION("it was elected again") {
-        watched.view.term = Term{2};
+        watched.term = Term{2};
     }
     SECTION("for a moment, no other voter could have replaced it") {
-        watched.view.should_leave = false;
+        watched.should_leave = false;
         REQUIRE_FALSE(watched.alarms_after(1));
-        watched.view.should_leave = true;
+        watched.should_leave = true;
     }
     CHECK_FALSE(watched.alarms_after(3));
     CHECK(watched.alarms_after(1));

@@ -7,7 +7,7 @@
 
 #include "broker_core/partition/record_batch.h"
 #include "sim/oracle/event_stream.h"
-#include "sim/world/host.h"
+#include "sim/oracle/host.h"
 #include "tests/support/manual_disk.h"
 
 #include <catch2/catch.hpp>

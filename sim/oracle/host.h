@@ -1,15 +1,16 @@
-// Host: one machine of the cluster, and the broker process that runs on it.
+// Host: one machine of the cluster, and the broker process on it. The world runs it, and the oracle
+// looks into it.
 #pragma once
 
+#include "broker_core/env/log.h"
 #include "broker_core/server/server.h"
 #include "scenarios/src/format/run_config.h"
 #include "sim/kernel/machine.h"
 #include "sim/oracle/events.h"
 #include "sim/oracle/post_mortem/first_difference.h"
-#include "sim/world/introductions.h"
-#include "sim/world/outcome.h"
-#include "sim/world/server_config.h"
+#include "sim/world.h"
 
+#include <map>
 #include <memory>
 #include <optional>
 #include <vector>
@@ -97,12 +98,16 @@ struct DiskTrouble {
     std::uint64_t permanent_damage = 0;
     std::uint64_t failed_cleanups = 0;
 };
-DiskTrouble trouble_of(const VirtualDisk& disk);
+inline DiskTrouble trouble_of(const VirtualDisk& disk) {
+    const DiskFaults& faults = disk.faults();
+    return {faults.errors.reported(), faults.errors.refused(), faults.damage.bad_reads(),
+            faults.damage.persistent_bad_reads(), faults.errors.failed_cleanups()};
+}
 
 /// One process of a broker, from its start to its end. Each start makes it anew, so that no state
 /// of the former process has to be reset.
 struct Process {
-    std::unique_ptr<ProcessLog> log;
+    std::unique_ptr<broker::Log> log;
     std::unique_ptr<broker::server::Server> server;
     std::vector<broker::ConnectionId> links;  // whose introductions it has received
     const broker::Event* event = nullptr;     // the event being handled; nullptr between steps
@@ -116,7 +121,8 @@ struct Process {
 struct EndedProcesses {
     std::vector<NodeLife> lives;   // the probe counts of each
     broker::NodeMetrics counters;  // the sum of their metrics
-    PastIntroductions introductions;
+    /// By incarnation and receiver: the datagrams with which it opened its link to that peer.
+    std::map<std::pair<std::uint32_t, broker::BrokerId>, std::vector<Bytes>> introductions;
 };
 
 struct Host final : Machine {
@@ -137,11 +143,27 @@ struct Host final : Machine {
     EndedProcesses ended;
 
     [[nodiscard]] Time next_deadline() const override { return process.server->next_deadline(); }
+    /// The broker on its present disk.
+    [[nodiscard]] broker::Member member() const { return {broker::BrokerId{number}, disk_uuid}; }
+    /// Whether a member with this host's id names its present disk.
+    [[nodiscard]] bool is(const broker::Member& named) const { return disk_uuid == named.disk; }
+    [[nodiscard]] bool is_healed() const { return up() && !left_behind; }
     /// Whether it is up and serving, not delayed, and has no memory limit. Disk faults are not
     /// considered.
-    [[nodiscard]] bool runs_freely(Time now) const;
+    [[nodiscard]] bool runs_freely(Time now) const {
+        return up() && node()->serving() && !running.stopping && !limits.memory.any() &&
+               !is_delayed(now);
+    }
+    /// Whether it runs freely, and no fault affects its disk. That may be full, or under repair.
+    [[nodiscard]] bool is_free_of_faults(Time now) const {
+        return runs_freely(now) && !limits.slowness.disk.any() && !limits.stalls.at(now) &&
+               !disk->faults().errors.any() && !disk->faults().damage.any();
+    }
     /// Whether it runs freely, has handled all events, and waits for no disk operation.
-    [[nodiscard]] bool is_idle(Time now) const;
+    [[nodiscard]] bool is_idle(Time now) const {
+        return runs_freely(now) && process.event == nullptr && inbox.backlog.empty() &&
+               disk->operations().none_in_flight();
+    }
     [[nodiscard]] const broker::Node* node() const {
         return process.server ? &process.server->node() : nullptr;
     }
@@ -154,17 +176,50 @@ struct Host final : Machine {
         const broker::Replica* const found = replica(partition);
         return found != nullptr && found->serving() ? found : nullptr;
     }
-    /// Whether every replica that serves has stored its whole log.
-    [[nodiscard]] bool has_stored_logs(const broker::Topics& topics) const;
+    /// Like replica(), but only if it leads.
+    [[nodiscard]] const broker::Replica* leading(broker::PartitionId partition) const {
+        const broker::Replica* const found = serving(partition);
+        return found != nullptr && found->leads() ? found : nullptr;
+    }
+    [[nodiscard]] std::uint64_t proposals() const {
+        return node()->probes().count(broker::Probe::raft_proposed);
+    }
+    /// Whether the disk has refused an operation of this process for lack of space.
+    [[nodiscard]] bool met_full_disk() const {
+        return disk->faults().errors.refused() > process.trouble_before.refusals;
+    }
     /// Whether the disk has failed this process with an I/O error, wrong bytes, or lack of space.
     /// Lack of space counts only if it can fail the sync of entries that already count as stored.
-    [[nodiscard]] bool met_trouble(const broker::WalTuning& tuning) const;
+    [[nodiscard]] bool met_trouble(const broker::WalTuning& tuning) const {
+        DiskTrouble const now = trouble_of(*disk);
+        bool const rejects_syncs = !tuning.preallocate || disk->files().spec().traits.copy_on_write;
+        return now.errors > process.trouble_before.errors ||
+               now.damage > process.trouble_before.damage ||
+               (rejects_syncs && tuning.durability != broker::Durability::fsync && met_full_disk());
+    }
     /// Whether this process has read damage that the next process will find, too.
-    [[nodiscard]] bool met_permanent_damage() const;
-    [[nodiscard]] Scene scene() const;
+    [[nodiscard]] bool met_permanent_damage() const {
+        return trouble_of(*disk).permanent_damage > process.trouble_before.permanent_damage;
+    }
+    [[nodiscard]] Scene scene() const {
+        return {number, up() ? node() : nullptr, disk.get(),
+                process.recovered ? Mechanisms{} : last_false_claims};
+    }
     /// The base of an event about the running broker.
     [[nodiscard]] AtBroker at(Time now) const { return {number, *node(), clock.at(now).monotonic}; }
 };
 using Hosts = std::vector<Host>;  // must not grow, since nodes refer to them
+
+/// The probe counts of every incarnation of every node, by node, then by incarnation.
+inline std::vector<NodeLife> lives_of(const Hosts& hosts) {
+    std::vector<NodeLife> lives;
+    for (const Host& host : hosts) {
+        lives.insert(lives.end(), host.ended.lives.begin(), host.ended.lives.end());
+        if (host.process.server) {
+            lives.push_back(NodeLife{host.number, host.incarnation, host.node()->probes()});
+        }
+    }
+    return lives;
+}
 
 }  // namespace brokersim

@@ -1,5 +1,5 @@
 // The place of a failed CHECK in signatures.
-#include "sim/world/check_place.h"
+#include "sim/oracle/check_place.h"
 
 #include <catch2/catch.hpp>
 

@@ -1,5 +1,7 @@
 // Samples disks, logs and transfers.
-#include "sim/world/settle_progress.h"
+#include "sim/oracle/settle_progress.h"
+
+#include "sim/clients/client_roster.h"
 
 namespace brokersim {
 
@@ -9,15 +11,52 @@ namespace {
 /// a graceful stop and then meet damage, and a transfer may also lose its leader.
 constexpr std::uint32_t restarts_max = 4;
 
+/// The true time that a timer of this length takes on the slowest clock.
+Duration on_slowest_clock(const RunConfig& config, Duration length) {
+    constexpr std::int64_t million = 1'000'000;
+    std::int64_t pace = million;
+    for (const NodeClock& clock : config.clocks) {
+        pace = std::min(pace, million + clock.drift_ppm);
+    }
+    return length * million / pace;
+}
+
 }  // namespace
 
+Duration longest_round(const Setting& setting) {
+    const RunConfig& config = setting.config;
+    return setting.network.largest_latency() * 2 + slowest(config, config.disk_write) +
+           slowest(config, config.disk_sync) + slowest(config, read_times(config)) +
+           on_slowest_clock(config, config.tuning.wal.group_window);
+}
+
+Duration SettleProgress::window() const {
+    const RunConfig& config = oracle_.config;
+    const broker::RaftTuning& raft = config.tuning.raft;
+    Duration longest_wait = config.tuning.broker.shutdown_grace;
+    for (const ProducerConfig& producer : config.producers) {
+        longest_wait = std::max(longest_wait, producer.delivery_timeout + producer.request_timeout +
+                                                  longest_backoff(producer.retry_backoff) * 2 +
+                                                  producer.linger);
+    }
+    Time undelayed = oracle_.now();  // when the work that faults have delayed is done
+    for (const Host& host : oracle_.hosts) {
+        undelayed = host.left_behind ? undelayed : std::max(undelayed, host.delayed_until());
+    }
+    // A client may run into its timeout at each broker that stays unhealed.
+    std::int64_t const behind = std::ranges::count(oracle_.hosts, true, &Host::left_behind);
+    return (undelayed - oracle_.now()) + longest_wait + raft.transfer_timeout +
+           (raft.election_timeout + raft.election_jitter) * 20 + longest_round(oracle_) * 128 +
+           harness_timeout(oracle_) * 5 * (1 + behind);
+}
+
 bool SettleProgress::has_advanced() {
-    for (const Host& host : hosts_) {
+    for (const Host& host : oracle_.hosts) {
         if (!host.up()) {
             continue;
         }
         look_at_disk(host);
-        for (const broker::PartitionInfo& info : setting_.topics.partitions()) {
+        for (const broker::PartitionInfo& info : oracle_.topics.partitions()) {
             if (const broker::Replica* const replica = host.serving(info.id)) {
                 look_at_replica(host, *replica);
             }
@@ -66,7 +105,7 @@ void SettleProgress::look_at_replica(const Host& host, const broker::Replica& re
     LogIndex& own = work_.try_emplace({host.number, partition}, log.last_index()).first->second;
     // Members of groups commit offsets without end, and G4 has its own deadline.
     for (LogIndex index = log.last_index(); index > std::max(own, log.start()) &&
-                                            partition.value() != setting_.config.offsets_partition;
+                                            partition.value() != oracle_.config.offsets_partition;
          index = index.previous()) {
         own = log.at(index).control ? own : index;
     }
@@ -75,7 +114,7 @@ void SettleProgress::look_at_replica(const Host& host, const broker::Replica& re
         work = of.second == partition ? std::max(work, last) : work;
     }
     note({Measure::stored, host.number, partition.value(), 0},
-         std::min(disks_.stored_log(host.number, partition).last_index(), work).value());
+         std::min(oracle_.truth().stored_log(host.number, partition).last_index(), work).value());
     if (const auto* const leader = std::get_if<broker::raft::Leader>(&replica.raft().role())) {
         for (const broker::raft::Peer& peer : leader->peers()) {
             std::uint32_t const follower = peer.member.id.value();

@@ -4,20 +4,23 @@
 // that the run has left. So endless elections, restarts and transfers are no progress.
 #pragma once
 
-#include "sim/clients/setting.h"
-#include "sim/oracle/disk_truth.h"
-#include "sim/world/host.h"
+#include "sim/oracle/oracle.h"
 
 #include <map>
 #include <tuple>
 
 namespace brokersim {
 
+/// The longest that replicating one entry takes without faults.
+Duration longest_round(const Setting& setting);
+
 class SettleProgress {
 public:
-    SettleProgress(const Setting& setting, const DiskTruth& disks, const Hosts& hosts)
-        : setting_{setting}, disks_{disks}, hosts_{hosts} {}
+    explicit SettleProgress(const Oracle& oracle) : oracle_{oracle} {}
 
+    /// How long the cluster may make no progress: the longest timeout of the run, twenty elections
+    /// and many round trips. It does not depend on the data.
+    [[nodiscard]] Duration window() const;
     /// Since the last call.
     [[nodiscard]] bool has_advanced();
     /// The producers and groups have finished. On the first call, all that the logs hold by now
@@ -51,9 +54,7 @@ private:
     void look_at_disk(const Host& host);
     void look_at_replica(const Host& host, const broker::Replica& replica);
 
-    Setting setting_;
-    const DiskTruth& disks_;
-    const Hosts& hosts_;
+    const Oracle& oracle_;
     std::map<Key, std::uint64_t> highest_;
     std::map<std::uint32_t, Start> starts_;                                // by host
     std::map<std::pair<std::uint32_t, PartitionId>, Transfer> transfers_;  // by follower

@@ -4,12 +4,11 @@
 // entries must exist. Later entries, in the log that would win an election among all replicas, may
 // have been acknowledged by a leader alone (acks=1). Any intact copy of an entry supplies its
 // records, so an entry is missing only if no disk has it.
-#include "sim/world/disk_drain.h"
-
 #include "broker_core/partition/record_batch.h"
 #include "broker_core/wal/frame.h"
 #include "sim/clients/batch_compression.h"
 #include "sim/oracle/disk/intact_bytes.h"
+#include "sim/oracle/oracle.h"
 
 #include <algorithm>
 #include <utility>
@@ -25,20 +24,6 @@ using broker::partition::RecordBatchView;
 /// The record batches of a log; entry i is at position i - 1. An element is empty for a control
 /// entry, or if no disk has a copy.
 using Batches = std::vector<Bytes>;
-
-/// The most up-to-date of the logs (Raft paper, section 5.4.1). If it lacks committed entries,
-/// those were lost, and the partition would continue with this log.
-const InfoLog& best_log(const InfoLog& committed, const std::vector<const InfoLog*>& logs) {
-    auto const rank = [](const InfoLog& log) {
-        const EntryInfo* const last = log.at(log.last_index());
-        return std::pair{last == nullptr ? broker::Term{} : last->term, log.last_index()};
-    };
-    const InfoLog* best = &committed;
-    for (const InfoLog* const log : logs) {
-        best = rank(*log) > rank(*best) ? log : best;
-    }
-    return *best;
-}
 
 /// Adds the intact batches of one segment file to `batches`. A damaged frame does not hide the
 /// frames after it. content: the file without its trailing zeros. size: the full file size.
@@ -71,13 +56,19 @@ void collect(const InfoLog& log, SegmentId segment, Bytes content, std::uint64_t
 
 }  // namespace
 
-void drain_from_disks(const Setting& setting, RunChecks& checks, const Hosts& hosts,
-                      broker::PartitionId partition) {
-    std::vector<const InfoLog*> logs;
-    for (const Host& host : hosts) {
-        logs.push_back(&checks.model()[partition].log_of(host.number));
+void Oracle::drain_from_disks(PartitionId partition) {
+    // The most up-to-date log (Raft paper, section 5.4.1). If it lacks committed entries, those
+    // were lost, and the partition would continue with this log.
+    const PartitionModel& model = model_[partition];
+    auto const rank = [](const InfoLog& of) {
+        const EntryInfo* const last = of.at(of.last_index());
+        return std::pair{last == nullptr ? Term{} : last->term, of.last_index()};
+    };
+    const InfoLog* best = &model.committed;
+    for (const ReplicaModel& replica : model.replicas) {
+        best = rank(replica.log) > rank(*best) ? &replica.log : best;
     }
-    const InfoLog& log = best_log(checks.model()[partition].committed, logs);
+    const InfoLog& log = *best;
     Batches batches(log.last_index().value());
     for (const Host& host : hosts) {
         for (auto& [name, content] : host.disk->files().readable()) {
@@ -90,7 +81,6 @@ void drain_from_disks(const Setting& setting, RunChecks& checks, const Hosts& ho
             }
         }
     }
-    const PartitionModel& model = checks.model()[partition];
     std::int64_t const start = model.log_starts.empty() ? model.committed[LogIndex{}].end_offset
                                                         : model.log_starts.rbegin()->second;
     std::int64_t end = start;
@@ -108,23 +98,22 @@ void drain_from_disks(const Setting& setting, RunChecks& checks, const Hosts& ho
             BatchRecords reader{RecordBatchView{batch}};
             for (broker::partition::Record record; reader.next(record);) {
                 if (reader.offset().value() >= start) {
-                    records.push_back(reports::Record{
-                        reader.offset().value(),
-                        setting.recorder.value_read(record.value.value_or(ByteSpan{}))});
+                    records.push_back(
+                        reports::Record{reader.offset().value(),
+                                        recorder.value_read(record.value.value_or(ByteSpan{}))});
                 }
             }
         }
         end = entry.end_offset;
     }
-    setting.recorder.history().drain(setting.now_ns(),
-                                     reports::Drain{setting.recorder.key(partition.value()),
-                                                    start,
-                                                    end,
-                                                    records,
-                                                    control,
-                                                    {},
-                                                    reports::absent,
-                                                    reports::DrainSource::oracle});
+    recorder.history().drain(now_ns(), reports::Drain{recorder.key(partition.value()),
+                                                      start,
+                                                      end,
+                                                      records,
+                                                      control,
+                                                      {},
+                                                      reports::absent,
+                                                      reports::DrainSource::oracle});
 }
 
 }  // namespace brokersim

@@ -1,7 +1,8 @@
 // Looks at the members of each group, and not at the coordinator.
-#include "sim/world/group_progress.h"
+#include "sim/oracle/group_progress.h"
 
-#include "sim/world/settle_budget.h"
+#include "sim/clients/client_roster.h"
+#include "sim/oracle/settle_progress.h"
 
 #include <fmt/core.h>
 
