@@ -28,6 +28,5 @@ function(brokersim_program_code name)
     target_precompile_headers(${name} REUSE_FROM broker_base)
 endfunction()
 brokersim_program_code(brokersim_run_main run_only.cpp)
-brokersim_program_code(brokersim_main main.cpp enumerate_cli.cpp enumerate_cluster.cpp
-    enumerate_command.cpp enumeration_words.cpp live_cli.cpp mutants_cli.cpp
+brokersim_program_code(brokersim_main main.cpp enumerate_command.cpp live_cli.cpp mutants_cli.cpp
     LINK brokersim::commands brokersim::mutants brokersim::enumerate)

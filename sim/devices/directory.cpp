@@ -13,6 +13,20 @@ std::optional<std::uint32_t> Directory::find(std::string_view name) const {
     return at == seen_.end() ? std::nullopt : std::optional{at->second};
 }
 
+Directory::Names Directory::durable_with(const std::vector<bool>& survives) const {
+    Names names = durable_;
+    for (std::size_t i = 0; i < waiting_.size(); ++i) {
+        const Op& op = waiting_[i];
+        if (survives[i]) {
+            names.erase(op.from);
+            if (op.inode) {
+                names[op.kind == Kind::rename ? op.to : op.from] = *op.inode;
+            }
+        }
+    }
+    return names;
+}
+
 void Directory::create(std::uint64_t sequence, std::string name, std::uint32_t inode) {
     perform(Op{sequence, Kind::create, std::move(name), {}, inode});
 }

@@ -26,12 +26,26 @@ public:
     /// Maps a file name to its inode.
     using Names = std::map<std::string, std::uint32_t, std::less<>>;
 
+    enum class Kind : std::uint8_t { create, rename, remove };
+    struct Op {
+        std::uint64_t sequence = 0;
+        Kind kind = Kind::create;
+        std::string from;  // create, remove: the name
+        std::string to;    // rename
+        /// Empty for remove, which unlinks whatever has the name.
+        std::optional<std::uint32_t> inode;
+    };
+
     Directory(std::uint32_t node, DiskWatcher& watcher) : node_{node}, watcher_{watcher} {}
 
     /// The file names that are visible to processes, including unsynced changes.
     [[nodiscard]] const Names& seen() const { return seen_; }
     /// The names that remain if a power loss undoes every pending operation.
     [[nodiscard]] const Names& durable() const { return durable_; }
+    /// The pending operations, oldest first.
+    [[nodiscard]] const std::vector<Op>& unsynced() const { return waiting_; }
+    /// The names that remain if a power loss keeps these of the pending operations.
+    [[nodiscard]] Names durable_with(const std::vector<bool>& survives) const;
     [[nodiscard]] std::optional<std::uint32_t> find(std::string_view name) const;
     /// Whether a visible name, a durable name or an unsynced directory operation refers to the
     /// file.
@@ -63,16 +77,6 @@ public:
     void replace(Names names);
 
 private:
-    enum class Kind : std::uint8_t { create, rename, remove };
-    struct Op {
-        std::uint64_t sequence = 0;
-        Kind kind = Kind::create;
-        std::string from;  // create, remove: the name
-        std::string to;    // rename
-        /// Empty for remove, which unlinks whatever has the name.
-        std::optional<std::uint32_t> inode;
-    };
-
     void perform(Op op);
     void apply(Names& names, const Op& op);
     void link(Names& names, const std::string& name, std::uint32_t inode);

@@ -35,6 +35,7 @@ public:
     [[nodiscard]] const DiskSpace& space() const { return space_; }
     /// The page file of the broker. It has no name, and no fault reaches it.
     [[nodiscard]] MemoryPages& page_file() { return page_file_; }
+    [[nodiscard]] const Directory& directory() const { return directory_; }
     /// By name, the inode of each file that the machine sees.
     [[nodiscard]] const Directory::Names& names() const { return directory_.seen(); }
     [[nodiscard]] std::optional<std::uint32_t> inode_named(std::string_view name) const {

@@ -164,11 +164,17 @@ DiskOutcome OperationRunner::report_owed(std::uint32_t inode) {
     return DiskOutcome::io_error;
 }
 
-void OperationRunner::interrupt(DiskOperation& op, CrashReport& report) {
-    std::uint64_t const choice = random_.below(3);
+void OperationRunner::interrupt(DiskOperation& op, const ChooseProgress& choose,
+                                CrashReport& report) {
+    auto const pages = static_cast<std::uint32_t>(units_in(disk_page, op.offset, op.data.size()));
+    std::uint32_t const ways = op.is_sync() || op.kind == Kind::read ? 1 : 1 + std::max(pages, 1U);
+    std::uint64_t const choice = choose ? choose(op, ways) : random_.below(3);
     switch (op.kind) {
         case Kind::write: {
-            std::uint64_t const length = draw_part(op, choice);
+            std::uint64_t const length = !choose ? draw_part(op, choice)
+                                         : choice <= 1
+                                             ? choice * op.data.size()
+                                             : (choice - 1) * disk_page - op.offset % disk_page;
             write_part(op, length);
             report.uncovered_bytes += op.data.size();
             report.lost_bytes += op.data.size() - length;

@@ -16,9 +16,15 @@
 #include "sim/devices/power_loss.h"
 
 #include <cstdint>
+#include <functional>
 #include <string_view>
 
 namespace brokersim {
+
+/// Decides how far an operation in flight has got when its process dies. Returns a number below
+/// `ways`. 0: it did not happen; 1: it happened; k: a write happened up to its (k-1)th page
+/// boundary.
+using ChooseProgress = std::function<std::uint32_t(const DiskOperation& op, std::uint32_t ways)>;
 
 class OperationRunner {
 public:
@@ -31,8 +37,8 @@ public:
     /// Returns at most `length` bytes. Errors: as broker::Disk::read().
     broker::Result<Bytes> read(std::string_view name, std::uint64_t offset, std::uint64_t length);
     /// Applies an operation that was in flight when the process died: fully, not at all, or (a
-    /// write) up to a page boundary.
-    void interrupt(DiskOperation& op, CrashReport& report);
+    /// write) up to a page boundary. choose: empty to draw that.
+    void interrupt(DiskOperation& op, const ChooseProgress& choose, CrashReport& report);
     /// Adds an operation that was in flight at a power loss to the unsynced changes, which may
     /// survive.
     void leave_in_flight(DiskOperation& op);

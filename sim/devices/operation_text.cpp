@@ -8,9 +8,16 @@
 namespace brokersim {
 
 std::string operation_text(const VirtualDisk& disk, std::uint32_t slot) {
+    return operation_text(disk, disk.operations().at(slot));
+}
+
+std::string operation_text(const VirtualDisk& disk, const DiskOperation& op) {
     using Kind = DiskOperation::Kind;
-    const DiskOperation& op = disk.operations().at(slot);
     std::string name = "a file without a name";
+    for (const DiskOperation& other : disk.operations().slots()) {
+        name = other.in_flight && other.kind == Kind::create && other.inode == op.inode ? other.from
+                                                                                        : name;
+    }
     for (const auto& [of, inode] : disk.files().names()) {
         name = inode == op.inode ? of : name;
     }

@@ -7,8 +7,10 @@
 namespace brokersim {
 
 class VirtualDisk;
+struct DiskOperation;
 
-/// Describes the disk operation in `slot`: "write p0-..01.log, 512 bytes at 4096".
+/// For example "write p0-..01.log, 512 bytes at 4096".
+std::string operation_text(const VirtualDisk& disk, const DiskOperation& op);
 std::string operation_text(const VirtualDisk& disk, std::uint32_t slot);
 
 }  // namespace brokersim

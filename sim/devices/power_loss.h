@@ -29,6 +29,25 @@ enum class SurvivalShape : std::uint8_t {
     last_torn,   // everything survives but half of the last sector
 };
 
+/// Whether the unit with this number survives in a prefix, a suffix, all but one or only one. at:
+/// the first unit after the prefix, the first of the suffix, or the one.
+constexpr bool is_in_shape(SurvivalShape shape, std::uint64_t at, std::uint64_t unit) {
+    return shape == SurvivalShape::prefix ? unit < at
+           : shape == SurvivalShape::suffix_only
+               ? unit >= at
+               : (unit == at) == (shape == SurvivalShape::only_one);
+}
+
+/// The largest size with which a file can survive. With data_before_size, the journal commits a
+/// size only after the data up to that size. first_lost: the offset of the first byte that is lost.
+constexpr std::uint64_t size_max(const DiskSpec& spec, std::uint64_t old_size,
+                                 std::uint64_t first_lost) {
+    return spec.traits.data_before_size ? std::max(old_size, first_lost) : UINT64_MAX;
+}
+
+/// Garbage for a range of a file. Each byte depends only on the seed and on its offset.
+Bytes noise(std::uint64_t seed, std::uint64_t begin, std::uint64_t end);
+
 /// Whether a power loss may destroy bytes that a sync reported as durable: those that the sync lied
 /// about, and, on disks without atomic sectors, those that share a sector with a torn write.
 enum class LieFate : std::uint8_t { come_true, lost };
@@ -107,7 +126,7 @@ private:
         const FileContents& contents) const;
     [[nodiscard]] std::uint64_t units_of(const FileChange& change) const;
 
-    // Returns random bytes that no write contained. Defined in unwritten_bytes.cpp.
+    // Returns random bytes that no write contained.
     Bytes garbage(std::uint64_t length);
     /// Fills a torn sector with garbage, as when a drive loses power in the middle of it. If the
     /// sector holds durable bytes, this happens only if `struck.lies` allows their loss.

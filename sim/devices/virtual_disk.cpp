@@ -190,12 +190,12 @@ DiskDone VirtualDisk::complete(std::uint32_t slot) {
     return done;
 }
 
-CrashReport VirtualDisk::crash_process() {
+CrashReport VirtualDisk::crash_process(const ChooseProgress& choose) {
     CrashReport report;
     // Ascending by id, which approximates the order of submission.
     std::vector<DiskOperation> in_flight = operations_.take_all();
     for (DiskOperation& op : in_flight) {
-        runner_.interrupt(op, report);
+        runner_.interrupt(op, choose, report);
     }
     for (const DiskOperation& op : in_flight) {
         if (op.is_write()) {
@@ -214,12 +214,16 @@ CrashReport VirtualDisk::crash_process() {
     return report;
 }
 
-CrashReport VirtualDisk::crash_power(std::optional<SurvivalShape> shape, LieFate lies,
-                                     NamesFate names) {
-    CrashReport report;
+void VirtualDisk::leave_in_flight() {
     for (DiskOperation& op : operations_.take_all()) {
         runner_.leave_in_flight(op);
     }
+}
+
+CrashReport VirtualDisk::crash_power(std::optional<SurvivalShape> shape, LieFate lies,
+                                     NamesFate names) {
+    CrashReport report;
+    leave_in_flight();
     std::uint64_t const drawn = random_.below(7);
     report.shape = shape.value_or(static_cast<SurvivalShape>(drawn));
     power_loss_.keep_changes(files_.contents(), report.shape, lies, report);

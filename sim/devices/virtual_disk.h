@@ -7,6 +7,7 @@
 //   DiskFiles        names and contents, as the machine sees them and as they are durable
 //   DiskSpace        which operations get space on a disk with a capacity
 //   PowerLoss        which unsynced changes survive
+//   CrashImages      every choice that PowerLoss has, for callers that try them all
 //   DiskFaults       errors, damage and lies of syncs that the faults in force cause
 //
 // After a process crash, completed changes stay in the cache, unsynced, and each operation in
@@ -67,8 +68,11 @@ public:
     /// See DiskOperations::retract().
     void retract(std::uint64_t count) { operations_.retract(count); }
 
-    /// Simulates a process crash. A random part of the operations in flight takes effect.
-    CrashReport crash_process();
+    /// Simulates a process crash. A part of the operations in flight takes effect, at random
+    /// unless the caller chooses it.
+    CrashReport crash_process(const ChooseProgress& choose = {});
+    /// Begins a power loss: the operations in flight become unsynced changes, which may survive.
+    void leave_in_flight();
     /// Simulates a power loss. `shape` is random if it is not given. With LieFate::lost, a random
     /// part of the bytes that syncs falsely reported as durable is lost, at least one sector.
     CrashReport crash_power(std::optional<SurvivalShape> shape = std::nullopt,

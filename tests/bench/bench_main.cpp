@@ -10,7 +10,7 @@
 #include "reports/judge.h"
 #include "scenarios/parser.h"
 #include "scenarios/src/format/library.h"
-#include "sim/enumerate/enumeration.h"
+#include "sim/enumerate/log_enumeration.h"
 #include "sim/run.h"
 #include "tests/support/manual_disk.h"
 
@@ -226,16 +226,15 @@ void bench_enumeration(const Scenario& scenario) {
     std::vector<double> visited;
     std::vector<double> distinct;
     for (int i = 0; i < 5; ++i) {
-        auto recording = enumeration::record_log(draw_run(scenario, 1));
-        if (!recording) {
-            fmt::print(stderr, "bench: {}\n", recording.error());
+        auto const plan = enumeration::plan_log(draw_run(scenario, 1));
+        if (!plan) {
+            fmt::print(stderr, "bench: {}\n", plan.error());
             return;
         }
         double const began = cpu_seconds();
-        enumeration::EnumerationReport const report =
-            enumeration::Enumeration{*recording, {}}.run();
+        enumeration::LogReport const report = enumerate_log(*plan, enumeration::Nested::shaped);
         double const took = cpu_seconds() - began;
-        if (!report.clean()) {
+        if (!report.findings.empty()) {
             std::fputs("bench: the enumeration found something\n", stderr);
             return;
         }

@@ -1,21 +1,17 @@
 // The simulated disk is no stronger than the real one: whatever real files hold after a process was
 // killed is an image that the death of a process may leave on the simulated disk.
-#include "sim/enumerate/crash_images.h"
-#include "sim/enumerate/recording_disk.h"
 #include "tests/contract/rigs.h"
 
 #include <catch2/catch.hpp>
 
 #include <atomic>
 #include <csignal>
-#include <cstring>
 #include <sys/mman.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 using namespace brokersim;
 using namespace brokersim::test;
-using namespace brokersim::enumeration;
 
 namespace {
 
@@ -84,77 +80,37 @@ private:
     }
 }
 
-/// The same operations on the simulated disk, up to the given number of completions.
-class Shadow {
-public:
-    explicit Shadow(std::uint64_t completions) {
-        Script script{recording_, ops_};
-        for (int round = 0; round < rounds; ++round) {
-            script.submit(round);
-            while (manual_.pending() > 0) {
-                if (completions == 0) {
-                    return;
-                }
-                --completions;
-                recording_.completed(manual_.complete_at(0).op);
+/// Submits the same operations to the simulated disk, up to the given number of completions.
+void shadow(ManualDisk& manual, std::uint64_t completions) {
+    broker::OpIds ops;
+    Script script{manual.disk, ops};
+    for (int round = 0; round < rounds; ++round) {
+        script.submit(round);
+        for (; manual.pending() > 0; manual.complete_at(0)) {
+            if (completions-- == 0) {
+                return;
             }
         }
     }
-    /// Whether the death of the process may leave these files.
-    bool reaches(const std::map<std::string, Bytes>& files) {
-        DiskState state;
-        state.start_from(Image{});
-        for (const IoEvent& event : trace_.events()) {
-            state.apply(trace_, event);
+}
+
+/// Whether the death of the process after these completions may leave the files.
+bool may_leave(std::uint64_t completions, const std::map<std::string, Bytes>& files) {
+    for (std::uint32_t progress = 0, ways = 1; progress < ways; ++progress) {
+        ManualDisk manual{1};
+        shadow(manual, completions);
+        // The real disk works in the order of submission, so only the first operation has begun.
+        bool is_first = true;
+        manual.disk.crash_process([&](const DiskOperation&, std::uint32_t count) {
+            ways = is_first ? count : ways;
+            return std::exchange(is_first, false) ? progress : 0;
+        });
+        if (contents_of(manual.disk) == files) {
+            return true;
         }
-        // What was performed has the order of submission, so at most one operation is in flight.
-        std::vector<std::uint32_t> fates(state.in_flight().size(), 0);
-        std::uint32_t const ways = fates.empty() ? 1 : state.process_fates(trace_, 0);
-        CrashImages images{names_, 1};
-        for (std::uint32_t fate = 0; fate < ways; ++fate) {
-            DiskState dead;
-            dead.copy_from(state);
-            if (!fates.empty()) {
-                fates[0] = fate;
-                dead.process_dies(trace_, fates);
-            }
-            images.look_at(dead, trace_);
-            images.choose_all();
-            if (same(images.image(), files)) {
-                partial = partial || fate > 1;
-                return true;
-            }
-        }
-        return false;
     }
-
-    bool partial = false;  // a write was found that happened in part
-
-private:
-    bool same(const Image& image, const std::map<std::string, Bytes>& files) const {
-        if (image.files.size() != files.size()) {
-            return false;
-        }
-        for (const ImageFile& row : image.files) {
-            auto const at = files.find(names_.text(row.name));
-            if (at == files.end() || at->second.size() != row.size) {
-                return false;
-            }
-            Bytes content{row.content.begin(), row.content.end()};
-            content.resize(row.size);
-            if (!content.empty() && std::memcmp(content.data(), at->second.data(), row.size) != 0) {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    NameTable names_;
-    IoTrace trace_;
-    broker::OpIds ops_;
-    ManualDisk manual_{1};
-    RecordingDisk recording_{manual_.disk, trace_, names_};
-};
+    return false;
+}
 
 }  // namespace
 
@@ -191,18 +147,17 @@ TEST_CASE("contract: the simulated disk can leave everything that a killed proce
             UNSCOPED_INFO(name << " has " << content.size() << " bytes");
         }
         // It may have died before it opened the disk; then nothing was submitted.
-        Shadow shadow{completed};
-        REQUIRE(shadow.reaches(files));
+        REQUIRE(may_leave(completed, files));
     }
 }
 
 TEST_CASE("contract: an image that no process death can leave is detected", "[contract]") {
-    Shadow shadow{3};  // created, written, truncated; not renamed
+    constexpr std::uint64_t completed = 3;  // created, written, truncated; not renamed
 
     std::map<std::string, Bytes> files;
     files["a.log.new"] = Bytes(10, std::byte{1});
-    CHECK_FALSE(shadow.reaches(files));
+    CHECK_FALSE(may_leave(completed, files));
     files.clear();
     files["b.log"] = Bytes{};
-    CHECK_FALSE(shadow.reaches(files));
+    CHECK_FALSE(may_leave(completed, files));
 }

@@ -5,7 +5,7 @@
 //        trace_hashes enumerate SCENARIO SEED none|shaped
 #include "scenarios/parser.h"
 #include "scenarios/src/format/systems.h"
-#include "sim/enumerate/enumeration.h"
+#include "sim/enumerate/log_enumeration.h"
 #include "sim/harness/seed_plan.h"
 #include "sim/run.h"
 #include "sim/systems/broker/plain_broker.h"
@@ -28,9 +28,8 @@ void print_runs(const Scenario& scenario, std::uint64_t seed, std::uint64_t coun
 }
 
 void print_enumeration(const Scenario& scenario, std::uint64_t seed, enumeration::Nested nested) {
-    enumeration::LogRecording recording = enumeration::record_log(draw_run(scenario, seed)).value();
-    enumeration::EnumerationReport const report =
-        enumeration::Enumeration{recording, {.nested = nested}}.run();
+    enumeration::LogReport const report =
+        enumerate_log(enumeration::plan_log(draw_run(scenario, seed)).value(), nested);
     fmt::print("{} {:#x} {:016x} \"visited\":{},\"nested\":{},\"distinct\":{}\n", scenario.name,
                seed, report.hash, report.visited, report.nested, report.distinct);
 }

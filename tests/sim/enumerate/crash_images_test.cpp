@@ -1,8 +1,6 @@
-// The images that an enumeration visits: how many, which, and that the simulated disk's are among
-// them.
-#include "sim/enumerate/crash_images.h"
+// The crash images of a disk: how many, which, and that its random power losses are among them.
+#include "sim/devices/crash_images.h"
 
-#include "sim/enumerate/recording_disk.h"
 #include "tests/support/manual_disk.h"
 
 #include <catch2/catch.hpp>
@@ -13,7 +11,6 @@
 #include <string>
 
 using namespace brokersim;
-using namespace brokersim::enumeration;
 
 namespace {
 
@@ -22,22 +19,13 @@ Bytes bytes_of(std::size_t size, std::uint8_t value) {
 }
 
 /// What an image holds, by name, as a recovery would read it.
-std::string content_of(const Image& image, const NameTable& names) {
-    std::set<std::string> files;
-    for (const ImageFile& file : image.files) {
-        std::string text = names.text(file.name);
-        if (names.is_read(file.name)) {
-            std::string bytes(file.size, '\0');
-            for (std::size_t i = 0; i < file.content.size(); ++i) {
-                bytes[i] = static_cast<char>(file.content[i]);
-            }
-            text += "=" + bytes;
-        }
-        files.insert(text);
-    }
+std::string content_of(const DiskImage& image) {
     std::string all;
-    for (const std::string& file : files) {
-        all += file + "\n";
+    for (const FileImage& file : image) {
+        all += file.name + (file.name.ends_with(".tmp") ? "" : "=");
+        Bytes const content = file.content();
+        all.append(reinterpret_cast<const char*>(content.data()), content.size());
+        all += "\n";
     }
     return all;
 }
@@ -49,35 +37,15 @@ struct Seen {
     std::set<std::string> contents;
     std::set<std::uint64_t> hashes;
     std::map<std::uint64_t, std::string> by_hash;
-    std::vector<Choice> choices;
+    std::vector<Survivors> choices;
     bool one_content_per_hash = true;
+    bool is_sampled = false;
 };
 
-class Collector final : public ImageVisitor {
-public:
-    Collector(const NameTable& names, Seen& seen) : names_{names}, seen_{seen} {}
-    bool visit(CrashImages& images, std::uint64_t hash, bool shaped) override {
-        ++seen_.visited;
-        seen_.shaped_count += shaped ? 1U : 0U;
-        std::string const content = content_of(images.image(), names_);
-        seen_.contents.insert(content);
-        seen_.hashes.insert(hash);
-        seen_.by_hash.emplace(hash, content);
-        seen_.one_content_per_hash =
-            seen_.one_content_per_hash && seen_.by_hash.at(hash) == content;
-        seen_.choices.push_back(images.choice());
-        return true;
-    }
-
-private:
-    const NameTable& names_;
-    Seen& seen_;
-};
-
-/// A simulated disk whose trace is noted, completed by hand.
+/// A simulated disk whose operations the test completes.
 class ImagesBench {
 public:
-    explicit ImagesBench(std::uint64_t seed = 1) : manual{seed}, disk{manual.disk, trace, names} {}
+    explicit ImagesBench(const DiskSpec& spec = {}, std::uint64_t seed = 1) : manual{seed, spec} {}
 
     broker::OpId draw() { return ops.draw(); }
     broker::FileHandle create(std::string_view name) {
@@ -85,12 +53,7 @@ public:
         complete_all();
         return file;
     }
-    void complete_all() {
-        while (manual.pending() > 0) {
-            complete(0);
-        }
-    }
-    void complete(std::size_t place) { disk.completed(manual.complete_at(place).op); }
+    void complete_all() { manual.complete_all(); }
     void sync(broker::FileHandle file) {
         disk.sync(draw(), file);
         complete_all();
@@ -99,37 +62,62 @@ public:
         disk.sync_dir(draw());
         complete_all();
     }
-    DiskState state() const {
-        DiskState made;
-        made.set_spec(spec);
-        made.start_from(Image{});
-        for (const IoEvent& event : trace.events()) {
-            made.apply(trace, event);
-        }
-        return made;
-    }
-    Seen visit(CrashImages::Families families = CrashImages::Families::all) {
-        now = state();
-        CrashImages images{names, 7, spec};
-        images.look_at(now, trace);
+    /// Only the first call sees operations in flight.
+    Seen visit(CrashImages::Which which = CrashImages::Which::all) {
+        images.emplace(disk, 7, ".tmp");
         Seen seen;
-        Collector collector{names, seen};
-        images.visit_all(collector, families);
+        images->visit(which, [&](bool is_shaped) {
+            std::string const content = content_of(images->image());
+            ++seen.visited;
+            seen.shaped_count += is_shaped ? 1U : 0U;
+            seen.contents.insert(content);
+            seen.hashes.insert(images->hash());
+            seen.one_content_per_hash &=
+                seen.by_hash.emplace(images->hash(), content).first->second == content;
+            seen.choices.push_back(images->survivors());
+            seen.is_sampled |= images->is_sampled();
+        });
         return seen;
     }
 
-    NameTable names;
-    IoTrace trace;
     broker::OpIds ops;
     test::ManualDisk manual;
-    RecordingDisk disk;
-    DiskState now;
-    DiskSpec spec;
+    VirtualDisk& disk = manual.disk;
+    std::optional<CrashImages> images;
 };
+
+/// Submits random operations, and completes some of them.
+void work_at_random(ImagesBench& bench, std::uint64_t seed) {
+    broker::Random random{seed, "test.enumerate"};
+    std::vector<broker::FileHandle> files;
+    for (int step = 0; step < 12; ++step) {
+        std::uint64_t const what = random.below(8);
+        if (what == 0 && files.size() < 3) {
+            files.push_back(bench.create("f" + std::to_string(files.size()) + ".log"));
+        } else if (what == 1) {
+            bench.disk.sync_dir(bench.draw());
+        } else if (!files.empty()) {
+            broker::FileHandle const file = files[random.below(files.size())];
+            std::uint64_t const offset = random.below(1200);
+            std::uint64_t const size = 1 + random.below(600);
+            if (what == 2) {
+                bench.disk.sync(bench.draw(), file);
+            } else if (what == 3) {
+                bench.disk.truncate(bench.draw(), file, offset);
+            } else if (what < 6) {
+                bench.disk.write(bench.draw(), file, offset,
+                                 bytes_of(size, static_cast<std::uint8_t>(step + 1)));
+            }
+        }
+        if (bench.manual.pending() > 0 && random.below(3) != 0) {
+            bench.manual.complete_at(random.below(bench.manual.pending()));
+        }
+    }
+}
 
 }  // namespace
 
-TEST_CASE("enumerate: every subset of a few unsynced sectors, each image once", "[enumerate]") {
+TEST_CASE("crash images: every subset of a few unsynced sectors, each image once", "[enumerate]") {
     ImagesBench bench;
     broker::FileHandle const file = bench.create("a.log");
     bench.disk.truncate(bench.draw(), file, 4096);
@@ -143,7 +131,7 @@ TEST_CASE("enumerate: every subset of a few unsynced sectors, each image once", 
     bench.complete_all();
 
     Seen const all = bench.visit();
-    Seen const shaped = bench.visit(CrashImages::Families::shaped);
+    Seen const shaped = bench.visit(CrashImages::Which::shaped);
 
     CHECK(all.visited == 16);
     CHECK(all.contents.size() == 16);
@@ -153,7 +141,7 @@ TEST_CASE("enumerate: every subset of a few unsynced sectors, each image once", 
     CHECK(all.shaped_count == 12);
 }
 
-TEST_CASE("enumerate: many unsynced sectors give patterns and random subsets", "[enumerate]") {
+TEST_CASE("crash images: many unsynced sectors give patterns and random subsets", "[enumerate]") {
     ImagesBench bench;
     broker::FileHandle const file = bench.create("a.log");
     bench.disk.truncate(bench.draw(), file, 32 * 1024);
@@ -165,15 +153,15 @@ TEST_CASE("enumerate: many unsynced sectors give patterns and random subsets", "
 
     Seen const all = bench.visit();
 
-    // 4m + 2 shapes, less the ones that are two at once, and the drawn ones.
-    CHECK(all.visited == 21 + 19 + 40 + CrashImages::drawn_subsets);
-    CHECK(all.shaped_count == 21 + 19 + 40);
+    // 21 prefixes, 19 other suffixes, 18 others with all but one, 18 others with only one.
+    CHECK(all.visited == 21 + 19 + 36 + CrashImages::drawn_subsets);
+    CHECK(all.shaped_count == 21 + 19 + 36);
+    CHECK(all.contents.size() == all.visited);
 }
 
-TEST_CASE("enumerate: data in the same disk sector survives together", "[enumerate]") {
+TEST_CASE("crash images: data in the same disk sector survives together", "[enumerate]") {
     auto const images_with = [](std::uint64_t sector) {
-        ImagesBench bench;
-        bench.spec.sector = sector;
+        ImagesBench bench{{.sector = sector}};
         broker::FileHandle const file = bench.create("a.log");
         bench.disk.truncate(bench.draw(), file, 8192);
         bench.complete_all();
@@ -188,25 +176,27 @@ TEST_CASE("enumerate: data in the same disk sector survives together", "[enumera
     CHECK(images_with(4096) == 4);
 }
 
-TEST_CASE("enumerate: a journal keeps names in their order, and syncs them with their file",
+TEST_CASE("crash images: a journal keeps names in their order, and syncs them with their file",
           "[enumerate]") {
-    ImagesBench bench;
-    bench.create("a.log");
-    broker::FileHandle const second = bench.create("b.log");
-    bench.create("c.log");
-    CHECK(bench.visit().contents.size() == 8);
-    bench.spec.traits = traits_of(DiskProfile::ext4_ordered);
-    CHECK(bench.visit().contents.size() == 4);
+    auto const images_with = [](DiskProfile profile, bool syncs_second) {
+        ImagesBench bench{{.traits = traits_of(profile)}};
+        bench.create("a.log");
+        broker::FileHandle const second = bench.create("b.log");
+        bench.create("c.log");
+        if (syncs_second) {
+            bench.sync(second);
+        }
+        return bench.visit().contents.size();
+    };
 
-    bench.sync(second);
-
-    CHECK(bench.visit().contents.size() == 2);  // "a" and "b" are there, "c" may be
+    CHECK(images_with(DiskProfile::strict, false) == 8);
+    CHECK(images_with(DiskProfile::ext4_ordered, false) == 4);
+    CHECK(images_with(DiskProfile::ext4_ordered, true) == 2);  // "a" and "b" are there, "c" may be
 }
 
-TEST_CASE("enumerate: with data before sizes, no file ends after lost bytes", "[enumerate]") {
+TEST_CASE("crash images: with data before sizes, no file ends after lost bytes", "[enumerate]") {
     auto const gaps = [](DiskProfile profile) {
-        ImagesBench bench;
-        bench.spec.traits = traits_of(profile);
+        ImagesBench bench{{.traits = traits_of(profile)}};
         broker::FileHandle const file = bench.create("a.log");
         bench.sync(file);
         bench.sync_dir();
@@ -223,11 +213,10 @@ TEST_CASE("enumerate: with data before sizes, no file ends after lost bytes", "[
     CHECK(gaps(DiskProfile::xfs) == 0);
 }
 
-TEST_CASE("enumerate: without power-safe overwrite a torn sector destroys synced data",
+TEST_CASE("crash images: without power-safe overwrite a torn sector destroys synced data",
           "[enumerate]") {
     auto const spoilt = [](DiskProfile profile) {
-        ImagesBench bench;
-        bench.spec.traits = traits_of(profile);
+        ImagesBench bench{{.traits = traits_of(profile)}};
         broker::FileHandle const file = bench.create("a.log");
         bench.disk.write(bench.draw(), file, 0, bytes_of(100, 9));
         bench.complete_all();
@@ -245,7 +234,7 @@ TEST_CASE("enumerate: without power-safe overwrite a torn sector destroys synced
     CHECK(spoilt(DiskProfile::nopsow) > 0);
 }
 
-TEST_CASE("enumerate: the sector in flight is old, new, cut, zeros or garbage", "[enumerate]") {
+TEST_CASE("crash images: the sector in flight is old, new, cut, zeros or garbage", "[enumerate]") {
     ImagesBench bench;
     broker::FileHandle const file = bench.create("a.log");
     bench.disk.write(bench.draw(), file, 0, bytes_of(512, 1));
@@ -270,7 +259,7 @@ TEST_CASE("enumerate: the sector in flight is old, new, cut, zeros or garbage", 
     CHECK(kinds.size() >= 5);
 }
 
-TEST_CASE("enumerate: a file that grew has its new size or its old one", "[enumerate]") {
+TEST_CASE("crash images: a file that grew has its new size or its old one", "[enumerate]") {
     ImagesBench bench;
     broker::FileHandle const file = bench.create("a.log");
     bench.sync_dir();
@@ -283,7 +272,7 @@ TEST_CASE("enumerate: a file that grew has its new size or its old one", "[enume
     CHECK(all.contents.size() == 2);  // nothing written and the old size read alike
 }
 
-TEST_CASE("enumerate: an unsynced truncation may be undone, sector by sector", "[enumerate]") {
+TEST_CASE("crash images: an unsynced truncation may be undone, sector by sector", "[enumerate]") {
     ImagesBench bench;
     broker::FileHandle const file = bench.create("a.log");
     bench.disk.write(bench.draw(), file, 0, bytes_of(1024, 1));
@@ -305,7 +294,7 @@ TEST_CASE("enumerate: an unsynced truncation may be undone, sector by sector", "
     CHECK(all.contents.contains("a.log=" + std::string(300, 1) + "\n"));
 }
 
-TEST_CASE("enumerate: all four outcomes of a rename, and temporary files by name only",
+TEST_CASE("crash images: all four outcomes of a rename, and temporary files by name only",
           "[enumerate]") {
     ImagesBench bench;
     broker::FileHandle const old = bench.create("a.log");
@@ -323,12 +312,13 @@ TEST_CASE("enumerate: all four outcomes of a rename, and temporary files by name
 
     std::string const ten_old = "a.log=" + std::string(10, 1) + "\n";
     CHECK(all.contents.contains(ten_old));                               // old target
-    CHECK(all.contents.contains("a.log.tmp\n" + ten_old));               // old name only
+    CHECK(all.contents.contains(ten_old + "a.log.tmp\n"));               // old name only
     CHECK(all.contents.contains("a.log=" + std::string(10, 2) + "\n"));  // full content
     CHECK(all.contents.contains("a.log=\n"));                            // empty
 }
 
-TEST_CASE("enumerate: more than four pending names give prefixes and all but one", "[enumerate]") {
+TEST_CASE("crash images: more than four pending names give prefixes and all but one",
+          "[enumerate]") {
     ImagesBench bench;
     for (int i = 0; i < 6; ++i) {
         bench.create("f" + std::to_string(i) + ".log");
@@ -339,7 +329,7 @@ TEST_CASE("enumerate: more than four pending names give prefixes and all but one
     CHECK(all.contents.size() == 7 + 5);
 }
 
-TEST_CASE("enumerate: a choice alone gives the same image and the same hash", "[enumerate]") {
+TEST_CASE("crash images: a choice alone gives the same image and the same hash", "[enumerate]") {
     ImagesBench bench;
     broker::FileHandle const file = bench.create("a.log");
     bench.disk.write(bench.draw(), file, 0, bytes_of(700, 1));
@@ -352,68 +342,31 @@ TEST_CASE("enumerate: a choice alone gives the same image and the same hash", "[
     CHECK(all.visited > 100);
     CHECK(all.one_content_per_hash);
     CHECK(all.hashes.size() == all.contents.size());
-    CrashImages images{bench.names, 7};
-    images.look_at(bench.now, bench.trace);
-    for (const Choice& choice : all.choices) {
-        std::uint64_t const hash = images.choose(choice);
-        REQUIRE(all.by_hash.at(hash) == content_of(images.image(), bench.names));
+    for (const Survivors& choice : all.choices) {
+        REQUIRE(bench.images->select(choice));
+        REQUIRE(all.by_hash.at(bench.images->hash()) == content_of(bench.images->image()));
     }
 }
 
-TEST_CASE("enumerate: every random power loss of the simulated disk is among the images",
+TEST_CASE("crash images: every random power loss of the simulated disk is among the images",
           "[enumerate]") {
     std::uint64_t compared = 0;
     for (std::uint64_t seed = 1; seed <= 3000; ++seed) {
-        ImagesBench bench{seed};
-        broker::Random random{seed, "test.enumerate"};
-        std::vector<broker::FileHandle> files;
-        for (int step = 0; step < 12; ++step) {
-            std::uint64_t const what = random.below(8);
-            if (what == 0 && files.size() < 3) {
-                files.push_back(bench.create("f" + std::to_string(files.size()) + ".log"));
-            } else if (what == 1) {
-                bench.disk.sync_dir(bench.draw());
-            } else if (!files.empty()) {
-                broker::FileHandle const file = files[random.below(files.size())];
-                std::uint64_t const offset = random.below(1200);
-                std::uint64_t const size = 1 + random.below(600);
-                if (what == 2) {
-                    bench.disk.sync(bench.draw(), file);
-                } else if (what == 3) {
-                    bench.disk.truncate(bench.draw(), file, offset);
-                } else if (what < 6) {
-                    bench.disk.write(bench.draw(), file, offset,
-                                     bytes_of(size, static_cast<std::uint8_t>(step + 1)));
-                }
-            }
-            if (bench.manual.pending() > 0 && random.below(3) != 0) {
-                bench.complete(random.below(bench.manual.pending()));
-            }
-        }
-        CrashImages images{bench.names, 7};
-        bench.now = bench.state();
-        images.look_at(bench.now, bench.trace);
-        images.choose_all();
-        if (images.choice().units.size() > CrashImages::exhaustive_units_max ||
-            images.choice().names.size() > CrashImages::all_names_max) {
-            continue;
-        }
-        Seen const all = bench.visit();
-
+        ImagesBench bench{{}, seed};
+        work_at_random(bench, seed);
         CrashReport const report = bench.manual.crash_power();
 
         if (report.torn || report.old_blocks) {
             continue;  // any cut and any bytes; the enumeration has two cuts, and zeros
         }
-        std::string left;
-        for (const std::string& name : bench.manual.disk.list()) {
-            Bytes const content = *bench.manual.disk.read_all(name);
-            left += name + "=";
-            for (std::byte const byte : content) {
-                left += static_cast<char>(byte);
-            }
-            left += "\n";
+        ImagesBench twin{{}, seed};
+        work_at_random(twin, seed);
+        Seen const all = twin.visit();
+        if (all.is_sampled) {
+            continue;
         }
+
+        std::string const left = content_of(bench.disk.files().image());
         INFO("seed " << seed);
         REQUIRE(all.contents.contains(left));
         ++compared;
