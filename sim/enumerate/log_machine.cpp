@@ -169,7 +169,16 @@ Found LogMachine::boot() {
     Found found{{}, Entry::of(base.index, base.term, false, base.snapshot), {}, booted->hard_state};
     found.entries.reserve(booted->entries.size());
     for (const wal::RecoveredEntry& entry : booted->entries) {
-        found.entries.push_back(Entry::of(entry.index, entry.term, entry.control, entry.payload));
+        ByteSpan payload = entry.payload;
+        Bytes segment;
+        if (entry.shed_bytes > 0) {
+            // The log has taken the head of the entry from an index, and will read the rest later.
+            std::size_t const size = entry.payload.size() + entry.shed_bytes;
+            segment = disk_.read_all(wal::segment_name({}, entry.place.segment)).value_or(Bytes{});
+            segment.resize(entry.place.offset + wal::frame_header_bytes + size);
+            payload = ByteSpan{segment}.last(size);
+        }
+        found.entries.push_back(Entry::of(entry.index, entry.term, entry.control, payload));
     }
     tell("the log boots with {} entries after entry {}; term {}, vote {}", found.entries.size(),
          base.index.value(), found.hard_state.term.value(), found.hard_state.vote.value());

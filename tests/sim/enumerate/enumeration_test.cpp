@@ -68,6 +68,16 @@ TEST_CASE("enumerate: unsynced acknowledged data survives a process death, not a
     }
 }
 
+TEST_CASE("enumerate: a log may recover its older segments from their indexes", "[enumerate]") {
+    LogPlan const plain = planned("small-log-cut-and-rolled", 1);
+    RunConfig config = plain.config;
+    config.tuning.wal.index_bytes = 1024;
+    LogPlan const indexed = plan_log(config).value();
+
+    CHECK(indexed.events > plain.events);
+    CHECK(first_finding(enumerate_log(indexed, Nested::none)) == "");
+}
+
 TEST_CASE("enumerate: the same seed visits the same images", "[enumerate]") {
     LogReport const a = enumerate_log(planned("small-log-cut-and-rolled", 5), Nested::shaped);
     LogReport const b = enumerate_log(planned("small-log-cut-and-rolled", 5), Nested::shaped);
