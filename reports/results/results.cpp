@@ -29,19 +29,6 @@ void add_all(std::vector<std::uint32_t>& list, const std::vector<std::uint32_t>&
     }
 }
 
-void checks_member(StoredMembers& json, CheckCounts& checks) {
-    Json by_id = Json::object();
-    for (const CheckCount& one : checks) {
-        by_id[one.id] = one.times;
-    }
-    json.optional("checks", by_id);
-    if (json.is_reading()) {
-        for (const auto& [id, times] : by_id.items()) {
-            checks.push_back({id, times});
-        }
-    }
-}
-
 /// wall: whether the line has the real times, which differ between equal runs.
 template <class Result>
 std::string result_line(std::string_view type, const Result& result, bool wall = true) {
@@ -99,6 +86,19 @@ void from_json(const Json& json, FaultSums& sums) {
     sums = {json.get<FaultTally>(), json.at(4), json.at(5), json.at(6)};
 }
 
+void counts_member(StoredMembers& json, const char* key, CheckCounts& checks) {
+    Json by_id = Json::object();
+    for (const CheckCount& one : checks) {
+        by_id[one.id] = one.times;
+    }
+    json.optional(key, by_id);
+    if (json.is_reading()) {
+        for (const auto& [id, times] : by_id.items()) {
+            checks.push_back({id, times});
+        }
+    }
+}
+
 void members(StoredMembers& json, SeedResult& seed) {
     json.required("scenario", seed.scenario);
     json.required("scenario_hash", seed.scenario_hash);
@@ -131,7 +131,7 @@ void members(StoredMembers& json, SeedResult& seed) {
     json.optional("duplicated", seed.duplicated);
     json.required("faults", seed.faults);
     json.required("probes", seed.probes);
-    checks_member(json, seed.checks);
+    counts_member(json, "checks", seed.checks);
     json.optional("sometimes", seed.sometimes);
 }
 
@@ -229,7 +229,7 @@ void members(StoredMembers& json, ChunkResult& chunk) {
     json.required("faults", chunk.faults);
     json.required("probes", chunk.probes);
     json.sparse("probe_seeds", chunk.probe_seeds);
-    checks_member(json, chunk.checks);
+    counts_member(json, "checks", chunk.checks);
     json.optional("sometimes", chunk.sometimes);
 }
 

@@ -127,6 +127,13 @@ private:
     const char* wrong_ = nullptr;
 };
 
+// For lines that extend the seed line of results.h.
+struct SeedResult;
+struct CheckCount;
+void members(StoredMembers& json, SeedResult& seed);
+/// Stores counts as an object, by their ids.
+void counts_member(StoredMembers& json, const char* key, std::vector<CheckCount>& checks);
+
 /// The text of a JSON value; invalid UTF-8 is replaced. indent -1: on one line.
 inline std::string json_text(const nlohmann::ordered_json& value, int indent = -1) {
     return value.dump(indent, ' ', false, nlohmann::ordered_json::error_handler_t::replace);

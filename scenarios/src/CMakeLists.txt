@@ -16,8 +16,9 @@ brokersim_library(brokersim_scenarios brokersim::scenarios NOT_IN_RUNS
             check/check_effects.cpp check/check_expect.cpp check/check_faults.cpp
             check/check_groups.cpp check/check_proof.cpp check/check_references.cpp
             check/check_system.cpp check/meaning.cpp load/parser.cpp
+            load/scenario_cache.cpp
     LINK brokersim::faults brokersim::files brokersim::terms)
 brokersim_library(brokersim_scenario_tools brokersim::scenario_tools NOT_IN_RUNS
-    SOURCES load/origin.cpp load/scenario_cache.cpp
+    SOURCES load/origin.cpp
             load/settings.cpp load/template.cpp doc/doc.cpp doc/doc_search.cpp doc/schema.cpp
     LINK brokersim::scenarios)

@@ -4,17 +4,21 @@
 #include "files/installation.h"
 #include "files/text_input.h"
 #include "reports/results/previous_campaign.h"
+#include "reports/results/triage.h"
 #include "sim/planted/source_id.h"
 #include "sim/process/print.h"
 #include "sim/process/run_program.h"
 
 #include <fmt/chrono.h>
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <ctime>
+#include <expected>
 #include <filesystem>
+#include <map>
 #include <set>
 #include <sstream>
+#include <string_view>
 
 namespace brokersim {
 namespace {
@@ -49,7 +53,7 @@ std::vector<std::string> commits_between(const std::string& older, const std::st
     Captured const log =
         run_captured({"git", "-C", shared_files(), "log", "--no-color", "--format=%h %s (%an)",
                       "--end-of-options", older + ".." + newer, "--"},
-                     Streams::output_only);
+                     {.with_errors = false});
     std::istringstream lines{log.code == 0 ? log.output : ""};
     for (std::string line; std::getline(lines, line);) {
         commits.push_back(line);
@@ -104,8 +108,8 @@ reports::Background background_of(const reports::Manifest& manifest,
     if (auto previous = read_previous(manifest)) {
         background.previous = std::move(*previous);
     } else {
-        say(fmt::format("brokersim: no comparison{}: {}\n",
-                        manifest.only_new ? ", so every bug counts as new" : "", previous.error()));
+        warn("no comparison{}: {}", manifest.only_new ? ", so every bug counts as new" : "",
+             previous.error());
     }
     return background;
 }

@@ -1,21 +1,21 @@
 // Reads every result file of a folder, and compares what is there with the plan.
 #include "sim/campaign/campaign_folder.h"
 
-#include "files/json_text.h"
 #include "files/text_input.h"
 #include "files/write_file.h"
-#include "sim/harness/scenario_files.h"
-#include "sim/harness/seed_plan.h"
+#include "reports/results/merge.h"
+#include "sim/campaign/seed_plan.h"
+#include "sim/process/exit_code.h"
 #include "sim/process/wall_clock.h"
 
 #include <fmt/format.h>
-#include <nlohmann/json.hpp>
 
 #include <algorithm>
 #include <cerrno>
 #include <charconv>
 #include <filesystem>
 #include <map>
+#include <optional>
 #include <set>
 #include <string_view>
 #include <unistd.h>
@@ -46,47 +46,30 @@ std::string shard_name(const reports::Manifest& manifest) {
     return fmt::format("shard-{:02}-of-{:02}", manifest.shard + 1, manifest.shards);
 }
 
-std::expected<reports::Manifest, ExitCode> read_manifest(const std::string& folder) {
-    auto const read = read_text((files::path{folder} / "manifest.json").string());
-    if (!read) {
-        say(fmt::format("brokersim: {} is not a campaign: manifest.json: {}\n", folder,
-                        read.error()));
-        return std::unexpected(ExitCode::usage);
-    }
-    auto const json = parse_json(read->text);
-    if (!json) {
-        say(fmt::format("brokersim: {}/manifest.json:{}\n", folder,
-                        in_words(json.error(), read->text)));
-        return std::unexpected(ExitCode::cannot_judge);
-    }
-    auto manifest = reports::parse_manifest(json->dump());
+reports::Manifest read_manifest(const std::string& folder) {
+    std::string const path = folder + "/manifest.json";
+    Text const read = value_or_fail(read_text(path), ExitCode::usage,
+                                    folder + " is not a campaign: manifest.json");
+    auto manifest = reports::parse_manifest(read.text);
     if (!manifest) {
-        // The JSON library's message begins with an exception id.
-        const std::string& why = manifest.error();
-        std::size_t const begin = why.starts_with('[') ? why.find("] ") + 2 : 0;
-        say(fmt::format("brokersim: {}/manifest.json: {}\n", folder, why.substr(begin)));
-        return std::unexpected(ExitCode::cannot_judge);
+        fail_with(ExitCode::cannot_judge, "{}:{}", path, manifest.error());
     }
-    return *manifest;
+    return std::move(*manifest);
 }
 
-std::expected<bool, std::string> create_manifest(const std::string& folder,
-                                                 const reports::Manifest& manifest) {
+bool create_manifest(const std::string& folder, const reports::Manifest& manifest) {
     std::string const path = (files::path{folder} / "manifest.json").string();
     std::string const beside = fmt::format("{}.{:x}", path, wall_clock_ns() ^ getpid());
-    auto written = write_file(beside, reports::to_json(manifest));
-    if (!written) {
-        return std::unexpected(written.error());
-    }
+    require_written(write_file(beside, reports::to_json(manifest)), folder);
     // link() publishes the complete file atomically, and never replaces an existing one.
     bool const linked = ::link(beside.c_str(), path.c_str()) == 0;
     bool const is_there = !linked && errno == EEXIST;
     std::error_code error;
     files::remove(beside, error);
     if (!linked && !is_there) {  // the file system may lack hard links, so write directly
-        written = write_file(path, reports::to_json(manifest));
+        require_written(write_file(path, reports::to_json(manifest)), folder);
     }
-    return written ? std::expected<bool, std::string>{!is_there} : std::unexpected(written.error());
+    return !is_there;
 }
 
 std::vector<std::uint32_t> begun_shards(const std::string& folder) {
@@ -110,7 +93,7 @@ bool is_result_file(const std::string& name) {
     return name.starts_with("shard-") && (name.ends_with(".jsonl") || name.ends_with(".jsonl.gz"));
 }
 
-bool add_results(const std::string& folder, reports::Merge& merge) {
+void add_results(const std::string& folder, reports::Merge& merge) {
     std::vector<files::path> paths;
     std::error_code error;
     for (const files::directory_entry& entry : files::directory_iterator{folder, error}) {
@@ -121,17 +104,13 @@ bool add_results(const std::string& folder, reports::Merge& merge) {
     }
     std::sort(paths.begin(), paths.end());
     for (const files::path& path : paths) {
-        auto const read = read_text(path.string());
-        if (!read) {
-            say(fmt::format("brokersim: cannot read {}: {}\n", path.string(), read.error()));
-            return false;
-        }
-        merge.add_file(path.string(), read->text);
+        merge.add_file(path.string(), value_or_fail(read_text(path), ExitCode::environment,
+                                                    "cannot read " + path.string())
+                                          .text);
     }
-    if (error && error != std::errc::no_such_file_or_directory) {
-        say(fmt::format("brokersim: cannot list {}: {}\n", folder, error.message()));
+    if (error) {
+        fail_with(ExitCode::environment, "cannot list {}: {}", folder, error.message());
     }
-    return !error;
 }
 
 std::vector<Reach> reach_of_shards(const reports::Merge& merge, const reports::Manifest& manifest) {

@@ -1,14 +1,11 @@
 // The folder of a campaign: its manifest, its result files, and the chunks that are still missing.
 #pragma once
 
-#include "reports/results/merge.h"
-#include "reports/results/results.h"
+#include "reports/results/manifest.h"
 #include "reports/results/summary.h"
 #include "sim/campaign/chunk_order.h"
-#include "sim/process/exit_code.h"
 
 #include <cstdint>
-#include <expected>
 #include <string>
 #include <vector>
 
@@ -17,13 +14,11 @@ namespace brokersim {
 /// The prefix of a shard's result files, such as "shard-03-of-16".
 std::string shard_name(const reports::Manifest& manifest);
 
-/// Reads `folder`/manifest.json; prints what is wrong with it.
-std::expected<reports::Manifest, ExitCode> read_manifest(const std::string& folder);
+reports::Manifest read_manifest(const std::string& folder);
 
 /// Creates `folder`/manifest.json unless another part of the campaign did so first, and returns
-/// whether this call did. Errors: why it could not.
-std::expected<bool, std::string> create_manifest(const std::string& folder,
-                                                 const reports::Manifest& manifest);
+/// whether this call did.
+bool create_manifest(const std::string& folder, const reports::Manifest& manifest);
 
 /// The indexes (from 0, ascending) of the shards that have results in `folder`.
 std::vector<std::uint32_t> begun_shards(const std::string& folder);
@@ -31,8 +26,8 @@ std::vector<std::uint32_t> begun_shards(const std::string& folder);
 /// Whether a file of a campaign's folder holds the results of a shard; it may be compressed.
 bool is_result_file(const std::string& name);
 
-/// Adds every result file of a folder. Returns false if one cannot be read.
-bool add_results(const std::string& folder, reports::Merge& merge);
+/// Adds every result file of a folder.
+void add_results(const std::string& folder, reports::Merge& merge);
 
 /// For each shard, the chunks that must have results even if the shard ran out of time: all up to
 /// the last chunk that it began. Once any shard has a result, every shard's first chunk is

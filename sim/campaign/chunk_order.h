@@ -6,8 +6,7 @@
 // The order depends on the speed of the machine; the seeds of a chunk do not.
 #pragma once
 
-#include "reports/results/results.h"
-#include "sim/harness/seed_plan.h"
+#include "sim/campaign/seed_plan.h"
 
 #include <algorithm>
 #include <cstdint>

@@ -4,10 +4,12 @@
 #include "sim/campaign/campaign_folder.h"
 #include "sim/process/print.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <filesystem>
 #include <set>
+#include <string_view>
+#include <utility>
 
 namespace brokersim {
 namespace {
@@ -59,12 +61,11 @@ Corpus gather_corpus(const std::vector<std::string>& paths) {
         for (const std::string& path : corpus_files_at(given)) {
             auto read = read_corpus(path);
             if (!read) {
-                say(fmt::format("brokersim: skipping the corpus {}: {}\n", path, read.error()));
+                warn("skipping the corpus {}: {}", path, read.error());
                 continue;
             }
             if (read->damaged > 0) {
-                say(fmt::format("brokersim: skipping {} damaged lines of the corpus {}\n",
-                                read->damaged, path));
+                warn("skipping {} damaged lines of the corpus {}", read->damaged, path);
             }
             corpora.push_back(std::move(read->entries));
         }

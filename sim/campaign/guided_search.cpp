@@ -3,13 +3,15 @@
 
 #include "broker_core/base/hash.h"
 #include "files/write_file.h"
+#include "reports/results/merge.h"
 #include "sim/process/print.h"
 #include "sim/process/wall_clock.h"
-
-#include <fmt/core.h>
+#include "sim/search/feedback.h"
+#include "sim/search/search_input.h"
 
 #include <algorithm>
 #include <map>
+#include <string_view>
 #include <utility>
 
 namespace brokersim {
@@ -37,10 +39,10 @@ std::vector<SearchInput> inputs_of(const Corpus& corpus, const reports::Manifest
         }
     }
     if (inputs.size() < corpus.size()) {
-        say(
-            fmt::format("brokersim: skipping {} of {} runs of the corpus: this campaign does not "
-                        "search their scenarios\n",
-                        corpus.size() - inputs.size(), corpus.size()));
+        warn(
+            "skipping {} of {} runs of the corpus: this campaign does not "
+            "search their scenarios",
+            corpus.size() - inputs.size(), corpus.size());
     }
     return inputs;
 }
@@ -104,7 +106,7 @@ void GuidedSearch::save_corpus() {
     }
     auto const written = write_file(corpus_path_, write_corpus(corpus));
     if (!written && !std::exchange(has_warned_, true)) {
-        say(fmt::format("brokersim: cannot write {}: {}\n", corpus_path_, written.error()));
+        warn("cannot write {}: {}", corpus_path_, written.error());
     }
 }
 

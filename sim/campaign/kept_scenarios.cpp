@@ -1,14 +1,13 @@
 // Mirrors the originals' folder tree below the campaign's folder, so relative paths still resolve.
 #include "sim/campaign/kept_scenarios.h"
 
-#include "files/text_input.h"
 #include "files/write_file.h"
 #include "scenarios/parser.h"
 #include "scenarios/src/format/extends.h"
-
-#include <fmt/format.h>
+#include "sim/process/exit_code.h"
 
 #include <algorithm>
+#include <expected>
 #include <filesystem>
 #include <map>
 #include <vector>
@@ -38,15 +37,14 @@ std::vector<std::string> attachments_of(const std::string& path) {
 
 }  // namespace
 
-std::expected<void, std::string> keep_scenarios(const std::string& folder,
-                                                const reports::Manifest& manifest) {
+void keep_scenarios(const std::string& folder, const reports::Manifest& manifest) {
     std::map<std::string, std::expected<std::string, std::string>> contents;  // by path
     for (const reports::CampaignScenario& scenario : manifest.scenarios) {
         SourceTree const source = load_source(scenario.path);
         if (!source.root || std::ranges::any_of(source.files, [](const SourceFile& file) {
                 return file.text.empty();
             })) {
-            return std::unexpected(scenario.path + ": it can no longer be read");
+            fail_with(ExitCode::environment, "{} can no longer be read", scenario.path);
         }
         for (const SourceFile& file : source.files) {
             // The copy refers to the scenarios that it extends by path, because a library name
@@ -63,13 +61,10 @@ std::expected<void, std::string> keep_scenarios(const std::string& folder,
         std::filesystem::path const copy = place_of(folder, path);
         std::error_code error;
         std::filesystem::create_directories(copy.parent_path(), error);
-        auto const written =
-            content ? write_file(copy.string(), *content) : std::unexpected(content.error());
-        if (!written) {
-            return std::unexpected(fmt::format("{}: {}", copy.string(), written.error()));
-        }
+        require_written(
+            write_file(copy, value_or_fail(content, ExitCode::environment, "cannot read " + path)),
+            copy);
     }
-    return {};
 }
 
 std::string kept_path(const std::string& folder, const reports::Manifest& manifest,

@@ -2,17 +2,15 @@
 // while it runs.
 #pragma once
 
-#include "reports/results/results.h"
+#include "reports/results/manifest.h"
 
-#include <expected>
 #include <string>
 
 namespace brokersim {
 
 /// Copies the files of every scenario, with those that they extend or name, to the campaign's
-/// folder. Errors: which file cannot be written, and why.
-std::expected<void, std::string> keep_scenarios(const std::string& folder,
-                                                const reports::Manifest& manifest);
+/// folder.
+void keep_scenarios(const std::string& folder, const reports::Manifest& manifest);
 
 /// The kept copy of a scenario; the path itself if there is none, as in campaigns of older builds.
 std::string kept_path(const std::string& folder, const reports::Manifest& manifest,

@@ -4,17 +4,20 @@
 #include "files/file_kind.h"
 #include "files/suggest.h"
 #include "files/text_input.h"
+#include "reports/results/bugs.h"
 #include "scenarios/src/syntax/json_reader.h"
 #include "sim/campaign/signature_form.h"
-#include "sim/harness/scenario_files.h"
+#include "sim/process/exit_code.h"
+#include "sim/process/print.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <array>
 #include <chrono>
 #include <filesystem>
 #include <optional>
+#include <string_view>
 
 namespace brokersim {
 namespace {
@@ -100,8 +103,8 @@ private:
     void refuse(const Span& at, const std::string& message, const std::string& help = "") {
         wrong_ = true;
         std::string const entry = entry_ > 0 ? fmt::format("entry {}: ", entry_) : "";
-        say(fmt::format("brokersim: {}:{}:{}: {}{}{}{}\n", source_.path, at.line, at.column, entry,
-                        message, help.empty() ? "" : ": ", help));
+        warn("{}:{}:{}: {}{}{}{}", source_.path, at.line, at.column, entry, message,
+             help.empty() ? "" : ": ", help);
     }
 
     reports::KnownFinding read_entry(const JsonValue& entry) {
@@ -226,20 +229,17 @@ private:
 
 }  // namespace
 
-std::expected<std::vector<reports::KnownFinding>, ExitCode> read_known(const std::string& path) {
+std::vector<reports::KnownFinding> read_known(const std::string& path) {
     std::error_code error;
     if (path.empty() && !std::filesystem::exists(usual_path, error)) {
         return std::vector<reports::KnownFinding>{};
     }
     std::string const from = path.empty() ? usual_path : path;
-    auto read = read_text(from, SizeLimit{max_document_bytes});
-    if (!read) {
-        say(fmt::format("brokersim: {} cannot be read: {}\n", from, read.error()));
-        return std::unexpected(ExitCode::usage);
-    }
-    auto known = KnownReader{from, std::move(read->text)}.read();
+    Text read = value_or_fail(read_text(from, SizeLimit{max_document_bytes}), ExitCode::usage,
+                              from + " cannot be read");
+    auto known = KnownReader{from, std::move(read.text)}.read();
     if (!known) {
-        return std::unexpected(ExitCode::usage);
+        throw CommandError{ExitCode::usage, ""};
     }
     return std::move(*known);
 }
@@ -255,8 +255,7 @@ std::string known_path_of(const reports::Manifest& manifest) {
     if (std::filesystem::is_regular_file(manifest.known, error)) {
         return manifest.known;
     }
-    say(fmt::format("brokersim: the known findings of this campaign are no longer in {}\n",
-                    manifest.known));
+    warn("the known findings of this campaign are no longer in {}", manifest.known);
     return "";
 }
 

@@ -2,18 +2,17 @@
 #pragma once
 
 #include "reports/results/known.h"
-#include "reports/results/results.h"
-#include "sim/process/exit_code.h"
+#include "reports/results/manifest.h"
 
-#include <expected>
 #include <string>
 #include <vector>
 
 namespace brokersim {
 
 /// Reads a file of known findings; with an empty path, the project's file, if it exists. Prints
-/// every mistake in it, including impossible signatures and invalid dates.
-std::expected<std::vector<reports::KnownFinding>, ExitCode> read_known(const std::string& path);
+/// every mistake in it, including impossible signatures and invalid dates, and then ends the
+/// command.
+std::vector<reports::KnownFinding> read_known(const std::string& path);
 
 /// The path of the campaign's known findings. If the campaign named a file that is gone, prints
 /// that and returns "". If it named none and the working directory has none, returns the file in

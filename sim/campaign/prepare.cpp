@@ -1,157 +1,113 @@
 // Checks the inputs of a campaign in the order in which it needs them.
 #include "sim/campaign/prepare.h"
 
+#include "files/installation.h"
 #include "files/write_file.h"
+#include "reports/results/hex_text.h"
+#include "sim/campaign/background.h"
 #include "sim/campaign/campaign_folder.h"
-#include "sim/campaign/campaign_plan.h"
+#include "sim/campaign/corpus_folder.h"
 #include "sim/campaign/kept_scenarios.h"
 #include "sim/campaign/known_file.h"
+#include "sim/campaign/pins.h"
+#include "sim/campaign/seed_plan.h"
+#include "sim/campaign/shard.h"
 #include "sim/campaign/status.h"
-#include "sim/harness/regress.h"
-#include "sim/harness/scenario_files.h"
-#include "sim/harness/seed_plan.h"
-#include "sim/planted/mutant.h"
+#include "sim/coverage/changed_lines.h"
 #include "sim/planted/mutant_build.h"
 #include "sim/planted/source_id.h"
+#include "sim/selection/scenarios.h"
 
 #include <fmt/chrono.h>
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <ctime>
 #include <filesystem>
+#include <vector>
 
 namespace brokersim {
 namespace {
 
 namespace files = std::filesystem;
 
-/// A campaign resumes only with the same sources and scenarios.
-ExitCode check_resumed(const std::string& folder, const reports::Manifest& manifest) {
-    if (manifest.source != source_id().source) {
-        say(fmt::format("brokersim: the campaign was begun by source {}; this is {}\n",
-                        manifest.source, source_id().source));
-        return ExitCode::usage;
-    }
-    for (const reports::CampaignScenario& one : manifest.scenarios) {
-        std::optional<Scenario> const scenario =
-            load_scenario(kept_path(folder, manifest, one.path), false);
-        if (!scenario) {
-            return ExitCode::scenario;
-        }
-        if (fmt::format("{:016x}", scenario->hash) != one.hash) {
-            say(fmt::format("brokersim: {} has changed since the campaign began\n", one.path));
-            return ExitCode::usage;
-        }
-    }
-    return ExitCode::ok;
-}
-
 /// Overrides the manifest's options with those on the command line.
-void take_options(const CampaignCommand& command, reports::Manifest& manifest) {
+void take_options(const CampaignOptions& options, reports::Manifest& manifest) {
     std::error_code error;
-    if (!command.known.empty()) {
-        manifest.known = files::absolute(command.known, error).lexically_normal().string();
+    if (!options.known.empty()) {
+        manifest.known = files::absolute(options.known, error).lexically_normal().string();
     }
-    if (!command.previous.empty()) {
-        manifest.previous = files::absolute(command.previous, error).lexically_normal().string();
-        manifest.only_new = command.only_new;
+    if (!options.previous.empty()) {
+        manifest.previous = files::absolute(options.previous, error).lexically_normal().string();
+        manifest.only_new = options.only_new;
     }
-    manifest.timeout_ns = command.timeout_ns ? command.timeout_ns : manifest.timeout_ns;
-    manifest.memory_mib = command.memory_mib ? command.memory_mib : manifest.memory_mib;
+    manifest.timeout_ns =
+        options.runner.timeout_ns ? options.runner.timeout_ns : manifest.timeout_ns;
+    manifest.memory_mib =
+        options.runner.memory_mib ? options.runner.memory_mib : manifest.memory_mib;
 }
-
-ExitCode take_known(const std::string& path, PreparedCampaign& campaign) {
-    auto known = read_known(path);
-    if (!known) {
-        return known.error();
-    }
-    campaign.known = std::move(*known);
-    return ExitCode::ok;
-}
-
-/// Chooses the shard that --resume continues: the one the user named, or the only one that began.
-ExitCode choose_part(const CampaignCommand& command, PreparedCampaign& campaign) {
-    reports::Manifest& manifest = campaign.manifest;
-    const Shard& asked = command.shard;
+/// The shard that --resume continues: the one the user named, or the only one that began.
+std::uint32_t resumed_shard(const Shard& asked, const std::string& folder,
+                            const reports::Manifest& manifest) {
     bool const fits = asked.count == manifest.shards;
     if (asked.is_named() && !fits) {
-        say(fmt::format("brokersim: {} has {} parts, not {}\n", campaign.folder, manifest.shards,
-                        asked.count));
-        return ExitCode::usage;
+        fail_with(ExitCode::usage, "{} has {} parts, not {}", folder, manifest.shards, asked.count);
     }
-    std::vector<std::uint32_t> const begun = begun_shards(campaign.folder);
+    std::vector<std::uint32_t> const begun = begun_shards(folder);
     if (asked.is_named() || (begun.size() > 1 && fits)) {
-        manifest.shard = asked.index;
-    } else if (begun.size() == 1 && begun.front() < manifest.shards) {
-        manifest.shard = begun.front();
-    } else if (begun.size() > 1) {
-        say(fmt::format(
-            "brokersim: {} parts have begun in {}: --shard I/{} sets which to continue\n",
-            begun.size(), campaign.folder, manifest.shards));
-        return ExitCode::usage;
+        return asked.index;
     }
-    return ExitCode::ok;
+    if (begun.size() > 1) {
+        fail_with(ExitCode::usage, "{} parts have begun in {}: --shard I/{} sets which to continue",
+                  begun.size(), folder, manifest.shards);
+    }
+    return begun.size() == 1 && begun.front() < manifest.shards ? begun.front() : manifest.shard;
 }
 
 /// Starts from the results of earlier attempts. All attempts together get total_ns; 0: no limit.
-ExitCode add_before(PreparedCampaign& campaign, std::int64_t total_ns) {
+void add_before(PreparedCampaign& campaign, std::int64_t total_ns) {
     campaign.spent_ns = time_spent_ns(campaign.folder, campaign.manifest);
-    // The smallest time budget: too short to begin a seed, but not 0, which means no limit.
-    constexpr std::int64_t no_time = 1;
-    campaign.budget_ns = total_ns == 0 ? 0 : std::max(total_ns - campaign.spent_ns, no_time);
-    campaign.is_used_up = campaign.budget_ns == no_time;
-    campaign.is_begun = true;
-    if (!add_results(campaign.folder, campaign.before)) {
-        return ExitCode::environment;
+    if (total_ns > 0) {
+        campaign.budget_ns = std::max<std::int64_t>(total_ns - campaign.spent_ns, 0);
     }
-    for (const std::string& refused : campaign.before.refused()) {
-        say(fmt::format("brokersim: {}\n", refused));
+    add_results(campaign.folder, campaign.before);
+    if (!campaign.before.refused().empty()) {
+        fail_with(ExitCode::incomplete, "{}",
+                  fmt::join(campaign.before.refused(), "\nbrokersim: "));
     }
-    return campaign.before.refused().empty() ? ExitCode::ok : ExitCode::incomplete;
 }
 
-ExitCode prepare_resumed(const CampaignCommand& command, PreparedCampaign& campaign) {
-    if (command.out.empty()) {
-        say("brokersim: --resume needs --out: the folder of the campaign\n");
-        return ExitCode::usage;
+/// A campaign resumes only with the same sources and scenarios.
+PreparedCampaign resume(const CampaignOptions& options) {
+    if (options.out.empty()) {
+        fail_with(ExitCode::usage, "--resume needs --out: the folder of the campaign");
     }
-    campaign.folder = command.out;
-    auto read = read_manifest(campaign.folder);
-    if (!read) {
-        return read.error();
+    PreparedCampaign campaign{options.out, read_manifest(options.out)};
+    reports::Manifest& manifest = campaign.manifest;
+    if (options.seed.value_or(manifest.campaign_seed) != manifest.campaign_seed ||
+        options.seeds.value_or(manifest.seeds) != manifest.seeds) {
+        warn("--seed and --seeds are ignored: a campaign goes on with its own");
     }
-    campaign.manifest = std::move(*read);
-    if (command.seed.value_or(campaign.manifest.campaign_seed) != campaign.manifest.campaign_seed ||
-        command.seeds.value_or(campaign.manifest.seeds) != campaign.manifest.seeds) {
-        say("brokersim: --seed and --seeds are ignored: a campaign goes on with its own\n");
+    take_options(options, manifest);
+    manifest.shard = resumed_shard(options.shard, campaign.folder, manifest);
+    if (manifest.source != source_id().source) {
+        fail_with(ExitCode::usage, "the campaign was begun by source {}; this is {}",
+                  manifest.source, source_id().source);
     }
-    take_options(command, campaign.manifest);
-    std::string const known =
-        command.known.empty() ? known_path_of(campaign.manifest) : command.known;
-    if (ExitCode const taken = take_known(known, campaign); taken != ExitCode::ok) {
-        return taken;
+    for (const reports::CampaignScenario& one : manifest.scenarios) {
+        if (reports::hash_text(
+                require_scenario(kept_path(campaign.folder, manifest, one.path)).hash) !=
+            one.hash) {
+            fail_with(ExitCode::usage, "{} has changed since the campaign began", one.path);
+        }
     }
-    if (ExitCode const chosen = choose_part(command, campaign); chosen != ExitCode::ok) {
-        return chosen;
+    if (manifest.seeds == 0 && manifest.budget_ns == 0 && !options.budget_ns) {
+        fail_with(ExitCode::usage,
+                  "this campaign is limited by time: --budget sets how long to continue");
     }
-    if (ExitCode const same = check_resumed(campaign.folder, campaign.manifest);
-        same != ExitCode::ok) {
-        return same;
-    }
-    if (campaign.manifest.seeds == 0 && campaign.manifest.budget_ns == 0 && !command.budget_ns) {
-        say("brokersim: this campaign is limited by time: --budget sets how long to continue\n");
-        return ExitCode::usage;
-    }
-    if (ExitCode const added = add_before(campaign, campaign.manifest.budget_ns);
-        added != ExitCode::ok) {
-        return added;
-    }
-    if (command.budget_ns) {
-        campaign.budget_ns = *command.budget_ns;
-        campaign.is_used_up = false;
-    }
-    return ExitCode::ok;
+    add_before(campaign, manifest.budget_ns);
+    campaign.budget_ns = options.budget_ns ? options.budget_ns : campaign.budget_ns;
+    return campaign;
 }
 
 /// Names the first setting in which a joining shard differs from the existing campaign; empty if
@@ -173,136 +129,198 @@ std::string difference(const reports::Manifest& own, const reports::Manifest& th
            : product(own) != product(theirs)           ? "list of scenarios"
                                                        : "";
 }
+void refuse_unless_sharded(const CampaignOptions& options) {
+    if (options.shard.count == 1) {
+        fail_with(ExitCode::usage, "{} already holds a campaign: use --resume to continue it",
+                  options.out);
+    }
+}
 
 /// Starts or restarts a shard in a folder that already has a manifest. The shard adopts that
 /// manifest's planted bugs, because the list depends on what the manifest's writer had built.
-ExitCode join(const CampaignCommand& command, PreparedCampaign& campaign) {
-    auto theirs = read_manifest(campaign.folder);
-    if (!theirs) {
-        return theirs.error();
+void join(const CampaignOptions& options, PreparedCampaign& campaign) {
+    reports::Manifest& manifest = campaign.manifest;
+    reports::Manifest const theirs = read_manifest(campaign.folder);
+    if (std::string const other = difference(manifest, theirs); !other.empty()) {
+        fail_with(ExitCode::usage, "{} already holds a campaign with another {}", campaign.folder,
+                  other);
     }
-    if (std::string const other = difference(campaign.manifest, *theirs); !other.empty()) {
-        say(fmt::format("brokersim: {} already holds a campaign with another {}\n", campaign.folder,
-                        other));
-        return ExitCode::usage;
+    manifest.scenarios = theirs.scenarios;
+    manifest.not_built = theirs.not_built;
+    manifest.directory = theirs.directory;
+    manifest.pins = theirs.pins;
+    manifest.began = theirs.began;
+    std::vector<std::string> bugs;
+    std::ranges::transform(manifest.scenarios, std::back_inserter(bugs),
+                           &reports::CampaignScenario::mutant);
+    if (!options.dry_run) {
+        build_mutants(bugs);
     }
-    theirs->shard = campaign.manifest.shard;
-    theirs->known = campaign.manifest.known;
-    theirs->previous = campaign.manifest.previous;
-    theirs->only_new = campaign.manifest.only_new;
-    theirs->timeout_ns = campaign.manifest.timeout_ns;
-    theirs->memory_mib = campaign.manifest.memory_mib;
-    theirs->is_guided = campaign.manifest.is_guided;
-    theirs->since = campaign.manifest.since;
-    campaign.manifest = std::move(*theirs);
-    std::vector<std::string> mutants;
-    for (const reports::CampaignScenario& one : campaign.manifest.scenarios) {
-        if (!one.mutant.empty()) {
-            mutants.push_back(one.mutant);
+    for (const std::string& name : bugs) {
+        if (!name.empty() && current_mutant(name).empty() &&
+            !(options.dry_run && can_build_mutants())) {
+            fail_with(ExitCode::unsupported,
+                      "the campaign in {} plants {}, which is not built here; {}", campaign.folder,
+                      name, how_to_build_mutants());
         }
     }
-    if (!command.dry_run) {
-        build_mutants(mutants);
+    add_before(campaign, options.budget_ns.value_or(0));
+}
+
+PreparedCampaign begin(const CampaignOptions& options, bool is_begun) {
+    const Shard& shard = options.shard;
+    if (shard.count > 1 && !options.seed) {
+        fail_with(ExitCode::usage, "this is part {} of {} ({}): all parts need the same --seed",
+                  shard.index + 1, shard.count, shard.rule);
     }
-    for (const std::string& name : mutants) {
-        if (current_mutant(name).empty() && !(command.dry_run && can_build_mutants())) {
-            say(fmt::format("brokersim: the campaign in {} plants {}, which is not built here; {}",
-                            campaign.folder, name, how_to_build_mutants()));
-            return ExitCode::unsupported;
+    if (is_begun) {
+        refuse_unless_sharded(options);
+    }
+    if (shard.index == 0) {
+        require_pins(find_pins(usual_pins));
+    }
+    PreparedCampaign campaign{
+        .folder = options.out, .manifest = new_manifest(options), .budget_ns = options.budget_ns};
+    take_options(options, campaign.manifest);
+    if (options.out.empty()) {
+        campaign.folder =
+            fmt::format("runs/{:%Y%m%d-%H%M%S}-{:06x}", fmt::gmtime(std::time(nullptr)),
+                        campaign.manifest.campaign_seed & 0xffffffU);
+    }
+    require_written(check_folder(campaign.folder), campaign.folder);
+    if (is_begun) {
+        join(options, campaign);
+    }
+    return campaign;
+}
+
+/// Why this campaign cannot be guided; empty: it can.
+std::string obstacle_to_search(const reports::Manifest& manifest) {
+    if (manifest.seeds > 0) {
+        return "a guided search ends with its --budget, so it takes no --seeds";
+    }
+    return std::ranges::all_of(search_weights(manifest), [](auto weight) { return weight == 0; })
+               ? "no scenario must pass, so there is none to search"
+               : "";
+}
+/// Decides whether the campaign searches by feedback, and gathers what that needs. A resumed
+/// campaign goes on as it began, unless --search says otherwise.
+void prepare_search(const CampaignOptions& options, PreparedCampaign& campaign) {
+    reports::Manifest& manifest = campaign.manifest;
+    bool const is_asked =
+        options.search == "guided" || !options.corpus.empty() || !options.since.empty();
+    if (!manifest.plays_broker() && options.since.empty()) {
+        // The ready CI files ask a quarter of their shards for a guided search.
+        say(is_asked ? "brokersim: only the broker reports its coverage, so the search is random\n"
+                     : "");
+        return;
+    }
+    std::string const obstacle = options.search == "random"
+                                     ? "--corpus and --since need a guided search"
+                                     : obstacle_to_search(manifest);
+    if (is_asked && !obstacle.empty()) {
+        throw CommandError{ExitCode::usage, obstacle};
+    }
+    manifest.is_guided = obstacle.empty() && (is_asked || manifest.is_guided);
+    manifest.since = options.since.empty() ? manifest.since : options.since;
+    if (!manifest.is_guided) {
+        return;
+    }
+    SearchInputs inputs;
+    if (!manifest.since.empty()) {
+        if (!installed_files().empty() || shared_files().empty()) {
+            fail_with(ExitCode::usage,
+                      "--since {}: this program is not in a checkout of its sources",
+                      manifest.since);
+        }
+        inputs.changed = value_or_fail(changed_since(manifest.since, shared_files()),
+                                       ExitCode::usage, "--since " + manifest.since);
+        if (inputs.changed.empty()) {
+            warn("no line of broker_core/ has changed since {}", manifest.since);
         }
     }
-    return add_before(campaign, command.budget_ns.value_or(0));
+    std::vector<std::string> corpora = options.corpus;
+    if (std::string const own = shard_corpus_path(campaign.folder, manifest); files::exists(own)) {
+        corpora.insert(corpora.begin(), own);
+    }
+    inputs.corpus = gather_corpus(corpora);
+    if (options.dry_run) {
+        return;
+    }
+    try {
+        inputs.executable = search_executable();
+        inputs.map = value_or_fail(code_map_of(inputs.executable), ExitCode::unsupported);
+    } catch (const CommandError& error) {
+        if (is_asked) {
+            throw;
+        }
+        warn("{}; the search is random instead", error.what());
+        manifest.is_guided = false;
+        return;
+    }
+    CodeOfChanges const changes = code_of_changes(inputs.changed, inputs.map, shared_files());
+    if (!changes.unmeasured.empty() && !options.since.empty()) {
+        manifest.note +=
+            fmt::format("{}coverage cannot tell whether runs reach these changes: {}",
+                        manifest.note.empty() ? "" : "; ", text_of(changes.unmeasured));
+    }
+    campaign.search = std::move(inputs);
 }
 
-ExitCode refuse_begun(const std::string& folder) {
-    say(fmt::format("brokersim: {} already holds a campaign: use --resume to continue it\n",
-                    folder));
-    return ExitCode::usage;
+void create_folder(const CampaignOptions& options, PreparedCampaign& campaign) {
+    std::error_code error;
+    files::create_directories(campaign.folder, error);
+    keep_scenarios(campaign.folder, campaign.manifest);
+    if (!create_manifest(campaign.folder, campaign.manifest)) {
+        refuse_unless_sharded(options);
+        join(options, campaign);
+    } else if (options.out.empty()) {
+        files::remove("runs/latest", error);
+        files::create_directory_symlink(files::path{campaign.folder}.filename(), "runs/latest",
+                                        error);
+    }
 }
 
-std::string default_folder(std::uint64_t campaign_seed) {
-    return fmt::format("runs/{:%Y%m%d-%H%M%S}-{:06x}", fmt::gmtime(std::time(nullptr)),
-                       campaign_seed & 0xffffffU);
-}
-
-ExitCode prepare_new(const CampaignCommand& command, PreparedCampaign& campaign) {
-    if (command.shard.count > 1 && !command.seed) {
-        say(fmt::format("brokersim: this is part {} of {} ({}): all parts need the same --seed\n",
-                        command.shard.index + 1, command.shard.count, command.shard.rule));
-        return ExitCode::usage;
+/// Saves the options of a resumed campaign in its manifest, for later attempts.
+void keep_options(const CampaignOptions& options) {
+    reports::Manifest manifest = read_manifest(options.out);
+    std::string const before = reports::to_json(manifest);
+    take_options(options, manifest);
+    if (std::string const now = reports::to_json(manifest); now != before) {
+        // The error is ignored: a full disk ends the campaign at its first result anyway.
+        (void)write_file(options.out + "/manifest.json", now);
     }
-    bool const is_begun =
-        !command.out.empty() && files::exists(files::path{command.out} / "manifest.json");
-    if (is_begun && command.shard.count == 1) {
-        return refuse_begun(command.out);
-    }
-    if (ExitCode const made = make_manifest(command, campaign.manifest); made != ExitCode::ok) {
-        return made;
-    }
-    campaign.manifest.shard = command.shard.index;
-    campaign.manifest.shards = command.shard.count;
-    campaign.manifest.note = command.shard.note;
-    campaign.manifest.began = fmt::format("{:%Y-%m-%dT%H:%M:%SZ}", fmt::gmtime(std::time(nullptr)));
-    take_options(command, campaign.manifest);
-    campaign.manifest.budget_ns = command.budget_ns.value_or(0);
-    campaign.budget_ns = campaign.manifest.budget_ns;
-    campaign.folder =
-        command.out.empty() ? default_folder(campaign.manifest.campaign_seed) : command.out;
-    if (auto const usable = check_folder(campaign.folder); !usable) {
-        say(fmt::format("brokersim: cannot write {}: {}\n", campaign.folder, usable.error()));
-        return ExitCode::environment;
-    }
-    return is_begun ? join(command, campaign) : ExitCode::ok;
 }
 
 }  // namespace
 
-ExitCode prepare_campaign(const CampaignCommand& command, PreparedCampaign& campaign) {
-    if (command.resume) {
-        return prepare_resumed(command, campaign);
+PreparedCampaign prepare_campaign(const CampaignOptions& options) {
+    if (options.seeds == 0U) {
+        fail_with(ExitCode::nothing_ran, "zero seeds: nothing to run");
     }
-    if (ExitCode const taken = take_known(command.known, campaign); taken != ExitCode::ok) {
-        return taken;
+    if (!options.resume && !options.seeds && !options.budget_ns) {
+        fail_with(ExitCode::usage, "a campaign needs an end: --seeds N or --budget 8h");
     }
-    if (command.shard.index == 0 && !are_pins_readable(RegressCommand{}.folder)) {
-        return ExitCode::scenario;
+    // A new campaign reads them before it builds planted bugs, which takes long.
+    std::vector<reports::KnownFinding> known;
+    if (!options.resume) {
+        known = read_known(options.known);
     }
-    return prepare_new(command, campaign);
-}
-
-ExitCode begin_folder(const CampaignCommand& command, PreparedCampaign& campaign) {
-    const std::string& folder = campaign.folder;
-    std::error_code error;
-    files::create_directories(folder, error);
-    if (auto const kept = keep_scenarios(folder, campaign.manifest); !kept) {
-        say(fmt::format("brokersim: cannot write {}: {}\n", folder, kept.error()));
-        return ExitCode::environment;
+    bool const is_begun =
+        !options.out.empty() && files::exists(files::path{options.out} / "manifest.json");
+    PreparedCampaign campaign = options.resume ? resume(options) : begin(options, is_begun);
+    if (options.resume) {
+        known =
+            read_known(options.known.empty() ? known_path_of(campaign.manifest) : options.known);
     }
-    auto const created = create_manifest(folder, campaign.manifest);
-    if (!created) {
-        say(fmt::format("brokersim: cannot write {}: {}\n", folder, created.error()));
-        return ExitCode::environment;
+    prepare_search(options, campaign);
+    campaign.background = background_of(campaign.manifest, std::move(known));
+    if (options.resume && !options.dry_run) {
+        keep_options(options);
+    } else if (!is_begun && !options.dry_run) {
+        create_folder(options, campaign);
     }
-    if (!*created) {
-        return campaign.manifest.shards == 1 ? refuse_begun(folder) : join(command, campaign);
-    }
-    if (command.out.empty()) {
-        files::remove("runs/latest", error);
-        files::create_directory_symlink(files::path{folder}.filename(), "runs/latest", error);
-    }
-    return ExitCode::ok;
-}
-
-void keep_options(const CampaignCommand& command, const std::string& folder) {
-    if (command.known.empty() && command.previous.empty() && !command.timeout_ns &&
-        !command.memory_mib) {
-        return;
-    }
-    if (auto manifest = read_manifest(folder)) {
-        take_options(command, *manifest);
-        // The error is ignored: a full disk ends the campaign at its first result anyway.
-        (void)write_file(folder + "/manifest.json", reports::to_json(*manifest));
-    }
+    return campaign;
 }
 
 void show_plan(const PreparedCampaign& campaign) {
@@ -321,11 +339,10 @@ void show_plan(const PreparedCampaign& campaign) {
     std::optional<std::uint64_t> const chunks = plan.chunks_of(0, 1);
     std::size_t const done = campaign.before.chunks().size();
     say(manifest.is_guided ? "a guided search gets half of the time, and later nine tenths\n" : "");
-    say(fmt::format(
-        "{} scenarios, {}{}\n", manifest.scenarios.size(),
+    say("{} scenarios, {}{}\n", manifest.scenarios.size(),
         chunks ? fmt::format("{} chunks of at most {} seeds", *chunks, reports::seeds_per_chunk)
                : std::string{"as many seeds as the time allows"},
-        done > 0 ? fmt::format("; {} chunks are done", done) : ""));
+        done > 0 ? fmt::format("; {} chunks are done", done) : "");
 }
 
 }  // namespace brokersim

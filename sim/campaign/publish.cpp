@@ -8,35 +8,35 @@
 #include "files/text_input.h"
 #include "files/varied_path.h"
 #include "files/write_file.h"
-#include "reports/diagnosis/diagnosis.h"
 #include "reports/pages/bug_card.h"
 #include "reports/pages/campaign_page.h"
+#include "reports/results/bundle.h"
 #include "reports/results/store.h"
+#include "reports/results/triage.h"
 #include "scenarios/parser.h"
-#include "scenarios/writer.h"
 #include "sim/campaign/background.h"
 #include "sim/campaign/campaign_folder.h"
-#include "sim/campaign/campaign_pins.h"
 #include "sim/campaign/corpus_folder.h"
 #include "sim/campaign/kept_scenarios.h"
-#include "sim/harness/bundle.h"
-#include "sim/harness/regress.h"
-#include "sim/harness/scenario_files.h"
-#include "sim/harness/seed_plan.h"
-#include "sim/harness/subject.h"
+#include "sim/campaign/seed_plan.h"
+#include "sim/findings/bundle.h"
 #include "sim/planted/mutant.h"
-#include "sim/planted/source_id.h"
+#include "sim/process/exit_code.h"
 #include "sim/process/own_executable.h"
+#include "sim/process/print.h"
 #include "sim/process/run_program.h"
-#include "sim/process/wall_clock.h"
+#include "sim/runner/protocol.h"
+#include "sim/runner/runner.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
-#include <chrono>
-#include <cstdio>
 #include <filesystem>
+#include <optional>
 #include <set>
+#include <span>
+#include <utility>
+#include <vector>
 
 namespace brokersim {
 namespace {
@@ -45,46 +45,6 @@ namespace files = std::filesystem;
 
 constexpr std::size_t bundled_signatures_max = 250;
 constexpr std::uintmax_t findings_bytes_max = std::uintmax_t{1} << 30U;
-
-/// A run that kills its process cannot be observed. Its bundle only has what is needed to repeat
-/// it.
-void write_bare_bundle(const std::string& folder, const reports::Manifest& manifest,
-                       const reports::SeedResult& seed, const std::string& kept,
-                       const std::string& path) {
-    ParseOutcome const outcome = parse_scenario(kept);
-    if (!outcome.scenario) {
-        return;
-    }
-    reports::Repro repro;
-    repro.scenario_name = outcome.scenario->name;
-    repro.scenario_path = path;
-    repro.scenario_json = recorded_scenario(*outcome.scenario);
-    repro.scenario_hash = fmt::format("{:016x}", outcome.scenario->hash);
-    repro.seed = seed.seed;
-    repro.source = manifest.source;
-    repro.commit = manifest.commit;
-    repro.dirty = manifest.dirty;
-    repro.build = manifest.build;
-    repro.mutant = seed.mutant;
-    for (const Element& element : drawn_run(*outcome.scenario, seed.seed).plan) {
-        repro.plan.push_back(reports::Repro::PlanElement{
-            reports::canonical_json(write_element(element)), !element.scripted});
-    }
-    repro.verdict = seed.verdict;
-    repro.violated = seed.violated;
-    repro.signature = seed.signature;
-    repro.signature_version = reports::signature_version;
-    repro.summary = seed.summary;
-    std::error_code error;
-    files::create_directories(folder, error);
-    if (!source_id().diff.empty()) {
-        (void)write_file((files::path{folder} / "tree.diff").string(), source_id().diff);
-    }
-    std::string const path_of_repro = (files::path{folder} / "repro.json").string();
-    if (auto const written = write_file(path_of_repro, reports::to_json(repro)); !written) {
-        say(fmt::format("brokersim: cannot write {}: {}\n", path_of_repro, written.error()));
-    }
-}
 
 /// The example of every bug first, then the bugs' other findings.
 std::vector<const reports::SummaryFinding*> findings_by_rank(const reports::Summary& summary) {
@@ -150,36 +110,40 @@ bool copy_bundle(const std::vector<std::string>& parts, const reports::SeedResul
     return false;
 }
 
+/// Plays the seed again to write its bundle below `folder`. kept_in: see PublishOptions.
 void replay_into_bundle(const files::path& folder, const std::string& kept_in,
-                        const reports::Manifest& manifest, const reports::SeedResult& seed) {
-    std::string path;
-    for (const reports::CampaignScenario& one : manifest.scenarios) {
-        bool const its = one.hash == seed.scenario_hash && one.name == seed.scenario;
-        path = its ? one.path : path;
-    }
-    if (path.empty()) {
+                        const reports::Manifest& manifest, const reports::SeedResult& seed,
+                        Runner& runner) {
+    auto const scenario =
+        std::ranges::find_if(manifest.scenarios, [&](const reports::CampaignScenario& one) {
+            return one.hash == seed.scenario_hash && one.name == seed.scenario;
+        });
+    if (scenario == manifest.scenarios.end()) {
         return;
     }
-    std::string const kept = varied_path(kept_path(kept_in, manifest, path), seed.variation);
-    path = varied_path(path, seed.variation);
-    if (reports::is_unseen(seed)) {
-        write_bare_bundle((folder / reports::bundle_path(seed)).string(), manifest, seed, kept,
-                          path);
-        return;
+    // For a planted bug, repro.json is enough.
+    SeedRequest const request{
+        .path = varied_path(kept_path(kept_in, manifest, scenario->path), seed.variation),
+        .seed = seed.seed,
+        .executable = seed.mutant.empty() ? own_executable() : mutant_executable(seed.mutant),
+        .bug = seed.mutant,
+        .bundles = folder / reports::bundles_root(seed),
+        .repro_only = !seed.mutant.empty(),
+        .shown_path = varied_path(scenario->path, seed.variation)};
+    std::string error;
+    if (!reports::is_unseen(seed) && !request.executable.empty()) {
+        SeedOutcome const outcome = runner.play(request);
+        error = outcome.end ? outcome.end->text : outcome.bundle_error;
+    } else if (std::optional<Scenario> const kept = parse_scenario(request.path).scenario;
+               kept && reports::is_unseen(seed)) {
+        SourceId const source{manifest.source, manifest.commit, manifest.dirty, source_id().diff,
+                              manifest.build};
+        error = write_unseen_bundle(request.bundles, {*kept, request.shown_path, seed.seed}, seed,
+                                    source)
+                    .error_or("");
     }
-    // Write the bundle in a child process, because the run may crash the process that plays it.
-    std::string const executable =
-        seed.mutant.empty() ? own_executable() : mutant_executable(seed.mutant);
-    std::vector<std::string> words = {"bundle", kept,
-                                      "--path", path,
-                                      "--seed", fmt::format("{:#x}", seed.seed),
-                                      "--out",  (folder / reports::bundles_root(seed)).string()};
-    if (!seed.mutant.empty()) {
-        // For a planted bug, write only repro.json, which is enough to replay the run.
-        words.emplace_back("--repro-only");
-    }
-    if (!executable.empty()) {
-        run_executable(executable, words);
+    if (!error.empty()) {
+        warn("no bundle was written: {}", error);
     }
 }
 
@@ -209,14 +173,15 @@ void set_foreign_aside(const files::path& bundle, const reports::Manifest& manif
         aside = fmt::format("{}-earlier-{}", bundle.string(), number);
     }
     files::rename(bundle, aside, error);
-    say(fmt::format("{} is of another campaign: {}\n", bundle.string(),
-                    error ? error.message() : "moved to " + aside));
+    say("{} is of another campaign: {}\n", bundle.string(),
+        error ? error.message() : "moved to " + aside);
 }
 
 /// Writes the bundles of the findings. Returns how many are missing because the time ran out.
 std::size_t write_bundles(const std::string& folder, const PublishOptions& options,
                           const reports::Manifest& manifest,
                           const std::vector<const reports::SignatureRow*>& rows) {
+    Runner runner{{.jobs = 1}};
     std::size_t signatures = 0;
     std::size_t missing = 0;
     std::uintmax_t used = 0;
@@ -239,7 +204,7 @@ std::size_t write_bundles(const std::string& folder, const PublishOptions& optio
                 continue;
             }
             if (!copy_bundle(options.merged.folders, seed, target)) {
-                replay_into_bundle(folder, options.kept_in, manifest, seed);
+                replay_into_bundle(folder, options.kept_in, manifest, seed, runner);
             }
             used += trim_bundle(target.string(),
                                 findings_bytes_max - std::min(used, findings_bytes_max));
@@ -271,7 +236,7 @@ void shrink_findings(const std::string& folder, const reports::Summary& summary,
             constexpr std::int64_t one_max_s = 60;
             run_captured({own_executable(), "shrink", (files::path{folder} / bundle).string(),
                           "--json", "--budget", std::to_string(std::min(left_s, one_max_s))},
-                         Streams::both, options.stop);
+                         {.stop = options.stop});
             if (options.is_stopped()) {
                 // Shrinking was interrupted; a resumed campaign would take the file for finished.
                 files::remove(shrunk);
@@ -348,7 +313,8 @@ reports::Summary summary_of(const reports::Merge& merge, const reports::Manifest
                                   "runs, or the file is cut off");
     }
     summary.stopped = stopped_shards(merge, manifest, options.whole);
-    std::vector<std::string> const unplayed = unplayed_pins(manifest, merge);
+    std::vector<std::string> unplayed = manifest.pins;
+    std::erase_if(unplayed, [&](const std::string& pin) { return merge.pins().contains(pin); });
     if (!unplayed.empty() && (options.whole || manifest.shard == 0)) {
         summary.stopped.push_back(fmt::format(
             "{} of {} pinned failures were not replayed, such as {}: --resume{} replays them",
@@ -405,25 +371,22 @@ std::string write_reports(const files::path& folder, const std::vector<Page>& pa
 ExitCode publish(const std::string& folder, const reports::Merge& merge,
                  const reports::Manifest& manifest, const PublishOptions& options) {
     reports::Summary summary = summary_of(merge, manifest, options);
-    std::size_t missing = 0;
-    if (options.bundles) {
-        std::vector<const reports::SignatureRow*> rows;
-        for (const reports::SummaryFinding* const finding : findings_by_rank(summary)) {
-            rows.push_back(&finding->row);
-        }
-        reports::SignatureRow worst;  // follows the examples of the bugs
-        for (const reports::SummaryBug& bug : summary.bugs) {
-            if (bug.worst) {
-                worst.shortest.push_back(*bug.worst);
-            }
-        }
-        rows.insert(rows.begin() + std::ssize(summary.bugs), &worst);
-        for (const reports::SignatureRow& row : summary.planted) {
-            rows.push_back(&row);
-        }
-        missing = write_bundles(folder, options, manifest, rows);
-        shrink_findings(folder, summary, options);
+    std::vector<const reports::SignatureRow*> rows;
+    for (const reports::SummaryFinding* const finding : findings_by_rank(summary)) {
+        rows.push_back(&finding->row);
     }
+    reports::SignatureRow worst;  // follows the examples of the bugs
+    for (const reports::SummaryBug& bug : summary.bugs) {
+        if (bug.worst) {
+            worst.shortest.push_back(*bug.worst);
+        }
+    }
+    rows.insert(rows.begin() + std::ssize(summary.bugs), &worst);
+    for (const reports::SignatureRow& row : summary.planted) {
+        rows.push_back(&row);
+    }
+    std::size_t const missing = write_bundles(folder, options, manifest, rows);
+    shrink_findings(folder, summary, options);
     files::path const base{folder};
     read_bundles(folder, summary);
     std::vector<Page> pages = {{"merged.jsonl", merge.lines()},
@@ -450,20 +413,19 @@ ExitCode publish(const std::string& folder, const reports::Merge& merge,
     }
     say(reports::closing_text(summary, folder));
     if (missing > 0) {
-        say(fmt::format(
-            "{} bundles are not written yet; to write them:\n    {} merge {}{}\n", missing,
+        say("{} bundles are not written yet; to write them:\n    {} merge {}{}\n", missing,
             program_call(), shell_quoted(folder),
-            options.known_path.empty() ? "" : " --known " + shell_quoted(options.known_path)));
+            options.known_path.empty() ? "" : " --known " + shell_quoted(options.known_path));
     }
     if (options.ci == "github") {
         print_bytes(reports::annotations(summary));
     }
     if (!wrong.empty()) {
-        say(fmt::format("brokersim: cannot write the reports to {}: {}\n", folder, wrong));
+        warn("cannot write the reports to {}: {}", folder, wrong);
         return worse(code_of(summary), ExitCode::environment);
     }
     std::string const readable = shell_quoted(folder);
-    say(fmt::format("all of it: {0}/summary.md, or in a browser {0}/report.html\n", readable));
+    say("all of it: {0}/summary.md, or in a browser {0}/report.html\n", readable);
     return code_of(summary);
 }
 

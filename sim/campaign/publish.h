@@ -1,17 +1,14 @@
 // Publishing: turns result files into the reports that people and CI systems read.
 #pragma once
 
-#include "reports/results/merge.h"
-#include "reports/results/results.h"
+#include "reports/results/manifest.h"
 #include "reports/results/summary.h"
 #include "sim/campaign/last_merge.h"
-#include "sim/process/exit_code.h"
 #include "sim/process/stop_signal.h"
 
 #include <cstdint>
 #include <limits>
 #include <string>
-#include <vector>
 
 namespace brokersim {
 
@@ -20,7 +17,6 @@ struct PublishOptions {
     std::string known_path;  // the file of known findings; empty: the default file
     MergeInputs merged;      // the inputs of `merge`, whose folders may hold bundles
     std::string kept_in;     // the campaign's folder, which has the scenarios as they were played
-    bool bundles = true;     // write the bundles of the shortest seeds
     /// Time limit for writing bundles. If some are left out, the closing text says how to get them.
     std::int64_t bundles_ns = std::numeric_limits<std::int64_t>::max();
     /// Whether all shards are expected. If not, only the manifest's shard is, and only its own

@@ -1,7 +1,7 @@
 // Numbers the chunks and their seeds.
 #include "sim/campaign/search_chunks.h"
 
-#include <utility>
+#include "reports/results/results.h"
 
 namespace brokersim {
 
@@ -15,16 +15,13 @@ SearchChunks::SearchChunks(const reports::Manifest& manifest, const reports::Mer
     }
 }
 
-void SearchChunks::add(const reports::SeedResult& run) {
+void SearchChunks::add(reports::SeedResult run) {
     auto const at = open_.try_emplace({run.scenario, run.scenario_hash}).first;
-    auto& [chunk, seeds] = at->second;
+    reports::ChunkResult& chunk = at->second.chunk;
     chunk.scenario = run.scenario;
     chunk.scenario_hash = run.scenario_hash;
-    if (run.verdict != "pass") {
-        seeds.push_back(run);
-        seeds.back().k = chunk.seeds;
-    }
-    chunk.add(run);
+    run.k = chunk.seeds;
+    at->second.add(run);
     if (chunk.seeds == reports::seeds_per_chunk || run.verdict == "fail") {
         close(std::move(open_.extract(at).mapped()));
     }

@@ -9,6 +9,9 @@
 
 #include <cstdint>
 #include <map>
+#include <string>
+#include <unistd.h>
+#include <utility>
 #include <vector>
 
 namespace brokersim {
@@ -17,6 +20,13 @@ namespace brokersim {
 struct ClosedChunk {
     reports::ChunkResult chunk;
     std::vector<reports::SeedResult> seeds;
+
+    void add(const reports::SeedResult& seed) {
+        chunk.add(seed);
+        if (seed.verdict != "pass") {
+            seeds.push_back(seed);
+        }
+    }
 };
 
 class SearchChunks {
@@ -25,7 +35,7 @@ public:
     SearchChunks(const reports::Manifest& manifest, const reports::Merge& before);
 
     /// Closes the run's chunk if that is full, or if the run has failed.
-    void add(const reports::SeedResult& run);
+    void add(reports::SeedResult run);
     void close_all();
     [[nodiscard]] std::vector<ClosedChunk> take_closed();
     /// The number that the next chunk will get.

@@ -7,20 +7,22 @@
 #include "files/json_text.h"
 #include "files/text_input.h"
 #include "files/write_file.h"
+#include "reports/results/manifest.h"
 #include "reports/results/summary.h"
 #include "sim/campaign/last_merge.h"
-#include "sim/process/wall_clock.h"
+#include "sim/process/exit_code.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
 #include <array>
 #include <cerrno>
 #include <cmath>
-#include <csignal>
 #include <ctime>
+#include <expected>
 #include <filesystem>
+#include <optional>
 #include <unistd.h>
 #include <vector>
 
@@ -52,12 +54,6 @@ double in_seconds(std::int64_t nanoseconds) {
     return static_cast<double>(nanoseconds) / 1e9;
 }
 
-std::string own_host() {
-    char name[256] = "";
-    gethostname(name, sizeof name - 1);
-    return name;
-}
-
 std::string part_path(const std::string& folder, const reports::Manifest& manifest) {
     return manifest.shards == 1 ? folder + "/status.json"
                                 : fmt::format("{}/status-{:02}-of-{:02}.json", folder,
@@ -71,7 +67,7 @@ std::string loss_of(const Json& part) {
         return "";
     }
     std::int64_t const silent_s = std::time(nullptr) - part.at("written_at").get<std::int64_t>();
-    bool const here = part.value("host", "") == own_host();
+    bool const here = part.value("host", "") == host_name();
     bool const gone = here && kill(part.at("pid").get<int>(), 0) != 0 && errno == ESRCH;
     if (gone) {
         return fmt::format("its process {} is gone", part.at("pid").dump());
@@ -212,8 +208,33 @@ std::string text_of(const std::string& folder, const std::vector<Json>& parts, c
 
 }  // namespace
 
+void ShardState::add(const reports::ChunkResult& chunk, const std::set<std::string>& canaries) {
+    ++chunks;
+    if (chunk.mutant.empty() && !canaries.contains(chunk.scenario_hash)) {
+        seeds += chunk.seeds;
+        failed += chunk.failed;
+        voided += chunk.voided;
+        inconclusive += chunk.inconclusive;
+        virtual_ns += chunk.virtual_ns;
+        probes.insert_range(chunk.probes);
+    }
+}
+
+void ShardState::add(const reports::SeedResult& seed) {
+    if (reports::is_finding(seed) &&
+        ++(seed.mutant.empty() ? signatures : planted)[seed.signature] == 1) {
+        last_new_ns = elapsed_ns;
+    }
+}
+
+std::string host_name() {
+    char name[256] = "";
+    gethostname(name, sizeof name - 1);
+    return name;
+}
+
 void write_status(const std::string& folder, const reports::Manifest& manifest,
-                  const DriverState& state, std::string_view phase, std::string_view end) {
+                  const ShardState& state, std::string_view phase, std::string_view end) {
     std::map<std::string, std::uint64_t> all = state.planted;
     all.insert(state.signatures.begin(), state.signatures.end());
     Json bad_pins = Json::array();
@@ -227,13 +248,13 @@ void write_status(const std::string& folder, const reports::Manifest& manifest,
                          {"phase", phase},
                          {"end", end},
                          {"pid", getpid()},
-                         {"host", own_host()},
+                         {"host", host_name()},
                          {"written_at", std::time(nullptr)},
                          {"shard", fmt::format("{}/{}", manifest.shard + 1, manifest.shards)},
                          {"seeds", state.seeds},
                          {"seeds_per_s", tenths(static_cast<double>(state.seeds) / elapsed)},
                          {"chunks", state.chunks},
-                         {"chunks_in_all", state.chunks_in_all.value_or(0)},
+                         {"chunks_in_all", state.chunks_in_all},
                          {"elapsed_s", tenths(in_seconds(state.elapsed_ns))},
                          {"virtual_ns", state.virtual_ns},
                          {"failed", state.failed},
@@ -304,7 +325,8 @@ std::optional<StatusTexts> published_status(const std::string& folder) {
 
 }  // namespace
 
-std::expected<StatusTexts, std::string> read_status(const std::string& folder, bool& absent) {
+StatusTexts read_status(const std::string& folder) {
+    constexpr const char* advice = "a campaign that runs writes it again soon";
     std::vector<std::string> paths;
     std::error_code error;
     for (const fs::directory_entry& entry : fs::directory_iterator{folder, error}) {
@@ -318,17 +340,19 @@ std::expected<StatusTexts, std::string> read_status(const std::string& folder, b
         paths.push_back((fs::path{folder} / "status.json").string());
     }
     bool const exists = fs::exists(paths.front(), error);
-    absent = !exists || fs::file_size(paths.front(), error) == 0;
     if (auto merged = exists ? std::nullopt : published_status(folder)) {
-        absent = false;
         return std::move(*merged);
+    }
+    if (!exists || fs::file_size(paths.front(), error) == 0) {
+        fail_with(ExitCode::usage,
+                  "{} has no status.json: not a campaign, or one that has just begun", folder);
     }
     std::vector<Json> parts;
     try {
         for (const std::string& path : paths) {
             auto part = read_part(path);
             if (!part) {
-                return std::unexpected(part.error());
+                fail_with(ExitCode::cannot_judge, "{}; {}", part.error(), advice);
             }
             if (std::string const lost = loss_of(*part); !lost.empty()) {
                 (*part)["lost"] = lost;
@@ -350,7 +374,8 @@ std::expected<StatusTexts, std::string> read_status(const std::string& folder, b
         }
         return StatusTexts{text_of(folder, parts, sum), sum.dump()};
     } catch (const Json::exception&) {
-        return std::unexpected(fmt::format("{}:1:1: a value is of another type", paths.front()));
+        fail_with(ExitCode::cannot_judge, "{}:1:1: a value is of another type; {}", paths.front(),
+                  advice);
     }
 }
 

@@ -1,15 +1,15 @@
 brokersim_library(brokersim_run_command brokersim::run_command NOT_IN_RUNS
-    SOURCES command_line.cpp run_cli.cpp run_command.cpp run_tally.cpp seeds_ahead.cpp
-            system_module.cpp
-    LINK brokersim::harness)
+    SOURCES command_line.cpp run_command.cpp system_module.cpp
+    LINK brokersim::runner)
 
 # The other commands for any system.
 brokersim_library(brokersim_commands brokersim::commands NOT_IN_RUNS
-    SOURCES branches.cpp campaign_cli.cpp check_cli.cpp completion.cpp doc_command.cpp
-            explain_command.cpp finding_cli.cpp general_cli.cpp inevitable.cpp locate_command.cpp
-            own_system.cpp replay_command.cpp replay_comparison.cpp replay_unseen.cpp
-            report_command.cpp scenario_cli.cpp scenario_command.cpp shrink_command.cpp
-    LINK brokersim::run_command brokersim::campaign brokersim::locate brokersim::import)
+    SOURCES campaign_command.cpp check_cli.cpp completion.cpp doc_command.cpp explain_command.cpp
+            futures.cpp general_commands.cpp locate_command.cpp own_system.cpp preview_command.cpp
+            replay_command.cpp replay_log.cpp report_command.cpp scenario_command.cpp
+            shrink_command.cpp
+    LINK brokersim::run_command brokersim::campaign brokersim::locate brokersim::import
+         brokersim::shrink)
 
 # brokersim_program_code(NAME SOURCES... LINK libraries...): all of a program but the name of its
 # planted bug.

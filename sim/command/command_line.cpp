@@ -1,23 +1,30 @@
 // Sets up the process, parses its arguments, and explains wrong ones.
 #include "sim/command/command_line.h"
 
+#include "files/escape.h"
 #include "files/installation.h"
 #include "files/output.h"
 #include "files/suggest.h"
 #include "files/write_file.h"
 #include "scenarios/src/format/library.h"
 #include "scenarios/src/format/systems.h"
-#include "sim/command/run_command.h"
+#include "sim/command/commands.h"
 #include "sim/command/system_module.h"
-#include "sim/harness/scenario_files.h"
 #include "sim/harness/temporary_file.h"
+#include "sim/planted/mutant.h"
+#include "sim/planted/source_id.h"
+#include "sim/process/workers.h"
+#include "sim/runner/worker.h"
+#include "sim/selection/scenarios.h"
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <charconv>
 #include <csignal>
 #include <filesystem>
 #include <iostream>
+#include <map>
 #include <sstream>
 
 namespace brokersim {
@@ -97,6 +104,73 @@ void read_decimals(CLI::App& app) {
     }
 }
 
+// packaging/help_text.py reads the headings and the layout of the footer.
+constexpr const char* program_examples = R"(Examples:
+  Run a scenario of the library with 100 seeds:
+    brokersim run chaos-3-leader-kill --seeds 100
+  Draw a cluster, a workload and faults for each seed, and stop at the first failure:
+    brokersim run quick-swarm --seeds 100 --until-fail
+  Show one run step by step:
+    brokersim replay quick-swarm --seed 0x2a --log short
+  Draw that run as an HTML page:
+    brokersim report quick-swarm --seed 0x2a --out run.html
+  Write the history of its clients, and judge that file alone:
+    brokersim export quick-swarm --seed 0x2a --format history > history.jsonl
+    brokersim check history.jsonl
+  Create a scenario, and see whether its faults take effect:
+    brokersim scenario new my-first
+    brokersim scenario preview my-first
+  Run seeds on all processors, and keep the results:
+    brokersim campaign nightly-swarm --seeds 100 --no-canaries --out runs/night
+)";
+
+std::string exit_codes_help() {
+    std::map<int, std::string_view> meanings;
+    std::vector<int> by_priority;
+    for (const ExitCodeRow& row : exit_code_table) {
+        meanings.emplace(static_cast<int>(row.code), row.meaning);
+        by_priority.push_back(static_cast<int>(row.code));
+    }
+    std::string text = "Exit codes:\n";
+    for (const auto& [code, meaning] : meanings) {
+        text += fmt::format("  {:<5}{}\n", code, meaning);
+    }
+    return text + fmt::format("If several apply, the first of these counts: {}.",
+                              fmt::join(by_priority, ", "));
+}
+
+/// Applies --color through the environment, so that child processes follow it.
+void choose_colour(const std::string& when) {
+    if (when == "always") {
+        unsetenv("NO_COLOR");
+        setenv("FORCE_COLOR", "1", 1);
+    } else if (when == "never") {
+        setenv("NO_COLOR", "1", 1);
+    }
+}
+
+ExitCode run_command_line(int argc, char** argv, void (*add_commands)(CommandLine&)) {
+    // An executable with a planted bug gets the clean executable's name, already quoted, as
+    // argv[0].
+    name_program(planted_mutant().empty() ? shell_quoted(argv[0]) : argv[0]);
+    CommandLine line{argc, argv};
+    line.set_version_flag("--version", "brokersim 0.1.0");
+    line.fallthrough();  // global options may follow any command
+    add_text(line, "--color", "auto, always or never", choose_colour)
+        ->envname("BROKERSIM_COLOR")
+        ->check(CLI::IsMember({"auto", "always", "never"}));
+    add_run_command(line);
+    line.add("source", "", [] {
+        print_line(source_id().source);
+        return ExitCode::ok;
+    });
+    add_commands(line);
+    // Last, because a command inherits the footer that its parent has when it is added.
+    line.footer(
+        fmt::format("{}\n{}", own_system().empty() ? program_examples : "", exit_codes_help()));
+    return line.run();
+}
+
 }  // namespace
 
 CommandLine::CommandLine(int argc, char** argv)
@@ -135,7 +209,7 @@ ExitCode CommandLine::run() {
     }
     if (get_subcommands().empty() && !arguments.empty() &&
         !find_scenario(arguments.front(), library_roots()).paths.empty()) {
-        say(fmt::format("to run that scenario: {} run {}\n", program_call(), arguments.front()));
+        say("to run that scenario: {} run {}\n", program_call(), arguments.front());
     }
     return ExitCode::usage;
 }
@@ -164,6 +238,31 @@ void take_from_environment(CLI::App& command) {
             option->envname(name);
         }
     }
+}
+
+int run_main(int argc, char** argv, void (*add_commands)(CommandLine&)) {
+    return run_program([&] { return run_command_line(argc, argv, add_commands); });
+}
+
+std::optional<std::uint64_t> parse_seed(const std::string& text) {
+    constexpr std::size_t commit_digits = 40;
+    std::uint64_t value = 0;
+    const char* begin = text.data();
+    const char* end = begin + text.size();
+    int base = 10;
+    if (text.starts_with("0x") || text.starts_with("0X")) {
+        begin += 2;
+        base = 16;
+    } else if (text.size() == commit_digits &&
+               text.find_first_not_of("0123456789abcdefABCDEF") == std::string::npos) {
+        end = begin + 16;
+        base = 16;
+    }
+    auto const [at, error] = std::from_chars(begin, end, value, base);
+    if (error != std::errc{} || at != end || begin == end) {
+        return std::nullopt;
+    }
+    return value;
 }
 
 std::uint64_t seed_or_throw(const std::string& text) {
@@ -217,6 +316,56 @@ CLI::Option* add_folder(CLI::App& command, const char* name, std::string& folder
                        ? path + " is a file, and this option names a folder"
                        : "";
         });
+}
+
+void add_tags(CLI::App& command, std::vector<std::string>& tags) {
+    command.add_option("--tag", tags, "only scenarios with this tag; may be repeated")
+        ->allow_extra_args(false);
+}
+
+void add_plant(CLI::App& command, Selection& selection) {
+    command.add_option("--plant", selection.plant,
+                       "plant this bug, by name or id, and expect that some seed fails");
+    command
+        .add_option("--patch", selection.patch,
+                    "the same for the bug in this patch file; needs a checkout")
+        ->excludes("--plant");
+}
+
+void add_subject(CLI::App& command, SubjectWords& words, const char* help) {
+    command.add_option("subject", words.name, help)->required();
+    add_seed(command, words.seed, "the seed, if the subject is a scenario");
+}
+
+void add_runner_options(CLI::App& command, RunnerOptions& options, const RunnerOptions& defaults) {
+    command
+        .add_option("-j,--jobs", options.jobs,
+                    defaults.jobs == 1
+                        ? "workers (default: 1)"
+                        : "workers (default: one per usable processor, if their --memory fits)")
+        ->check(CLI::Range(1, 1024));
+    add_time(command, "--timeout", options.timeout_ns,
+             defaults.timeout_ns ? "time limit of one seed (default 60s)"
+                                 : "time limit of one seed (default: the scenario's)");
+    command.add_option("--memory", options.memory_mib,
+                       fmt::format("MiB of address space per worker (default {}; 0: no limit)",
+                                   defaults.memory_mib.value_or(0)));
+    command
+        .add_option("--progress", options.progress,
+                    "auto, bar, lines or none; SIGUSR1 prints a line at any time")
+        ->check(CLI::IsMember({"auto", "bar", "lines", "none"}));
+}
+
+void add_worker_command(CommandLine& line, Worker::Cover cover) {
+    static std::uint64_t memory_mib = 0;
+    line.add("worker", "",
+             [cover = std::move(cover)] {
+                 attach_to_watchdog();
+                 Worker worker{cover};
+                 return serve_requests(
+                     [&](const std::string& request) { return worker.serve(request); }, memory_mib);
+             })
+        .add_option("--memory", memory_mib);
 }
 
 }  // namespace brokersim

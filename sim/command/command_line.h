@@ -1,8 +1,8 @@
 // CommandLine: the commands of a program, on CLI11, and the options that several of them have.
 #pragma once
 
-#include "sim/command/commands.h"
-#include "sim/process/exit_code.h"
+#include "sim/findings/subject.h"
+#include "sim/runner/runner.h"
 
 #include <CLI/CLI.hpp>
 
@@ -10,6 +10,8 @@
 #include <functional>
 #include <optional>
 #include <string>
+#include <string_view>
+#include <utility>
 #include <vector>
 
 namespace brokersim {
@@ -41,6 +43,10 @@ int run_program(const std::function<ExitCode()>& work);
 /// Lets BROKERSIM_SEEDS set --seeds, and so on, for a command that a person or CI starts.
 void take_from_environment(CLI::App& command);
 
+/// Parses a seed: decimal, 0x hexadecimal, or a 40-digit git commit (its first 16 hex digits
+/// count). Nothing if `text` is none of these.
+std::optional<std::uint64_t> parse_seed(const std::string& text);
+
 /// These two throw CLI::ValidationError.
 std::uint64_t seed_or_throw(const std::string& text);
 std::int64_t time_or_throw(const std::string& option, const std::string& text);
@@ -61,5 +67,19 @@ CLI::Option* add_count(CLI::App& command, const char* name, std::optional<std::u
                        std::int64_t most, const char* help);
 /// Refuses an existing file, and "-", which means standard output in options that name a file.
 CLI::Option* add_folder(CLI::App& command, const char* name, std::string& folder, const char* help);
+
+void add_tags(CLI::App& command, std::vector<std::string>& tags);
+/// --plant and --patch.
+void add_plant(CLI::App& command, Selection& selection);
+/// The positional argument that names a run, and --seed.
+void add_subject(
+    CLI::App& command, SubjectWords& words,
+    const char* help =
+        "a bundle (folder or repro.json), or a scenario with --seed or with one listed seed");
+/// -j, --timeout, --memory and --progress. defaults: for the help.
+void add_runner_options(CLI::App& command, RunnerOptions& options, const RunnerOptions& defaults);
+
+/// The hidden command that serves a Runner.
+void add_worker_command(CommandLine& line, Worker::Cover cover = {});
 
 }  // namespace brokersim

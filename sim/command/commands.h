@@ -1,5 +1,5 @@
-// The groups of commands, of which each program has some. The values of their options are static,
-// because a process has one command line.
+// The commands, of which each program has some. The values of their options are static, because a
+// process has one command line.
 #pragma once
 
 #include "sim/process/exit_code.h"
@@ -12,17 +12,26 @@ struct LiveCommand;
 /// All of main(). add_commands: adds what the program has beyond `run`.
 int run_main(int argc, char** argv, void (*add_commands)(CommandLine&));
 
-/// The commands for any system: the five groups below.
+void add_run_command(CommandLine& line);
+
+/// The commands for any system: all that follow, up to those that need our broker.
 void add_general_commands(CommandLine& line);
 /// --completion prints a script for bash, zsh or fish. The script asks the program for the scenario
 /// names each time, with a hidden option, so it knows the user's scenarios too.
 void add_completion(CommandLine& line);
-/// replay, explain, report, locate, shrink and export.
-void add_finding_commands(CommandLine& line);
-/// campaign, merge, status, regress, and the hidden commands of their child processes.
+void add_replay_command(CommandLine& line);
+void add_explain_command(CommandLine& line);
+void add_report_command(CommandLine& line);
+void add_locate_command(CommandLine& line);
+void add_shrink_command(CommandLine& line);
+void add_export_command(CommandLine& line);
+/// campaign, merge, status and regress.
 void add_campaign_commands(CommandLine& line);
 void add_check_command(CommandLine& line);
 void add_scenario_commands(CommandLine& line);
+// Two subcommands of `scenario`.
+void add_preview_command(CommandLine& line);
+void add_doc_command(CommandLine& line);
 
 // These need our broker.
 void add_enumerate_command(CommandLine& line);

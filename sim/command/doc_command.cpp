@@ -8,16 +8,19 @@
 #include "scenarios/src/doc/schema.h"
 #include "scenarios/src/format/catalogue.h"
 #include "scenarios/src/format/library.h"
-#include "sim/command/scenario_command.h"
-#include "sim/harness/scenario_files.h"
+#include "sim/command/command_line.h"
+#include "sim/process/exit_code.h"
+#include "sim/process/print.h"
 
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cctype>
 #include <filesystem>
 #include <map>
 #include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
 
 namespace brokersim {
 namespace {
@@ -84,7 +87,11 @@ std::string about_judge_code(std::string_view word) {
                        shipped_path("docs/reference/rules.md"));
 }
 
-}  // namespace
+struct DocCommand {
+    std::vector<std::string> words;  // empty: the guide
+    bool schema = false;             // print the JSON schema instead
+    bool coverage = false;           // print which scenario covers which row of the catalogues
+};
 
 ExitCode doc_command(const DocCommand& command) {
     if (command.schema) {
@@ -109,13 +116,27 @@ ExitCode doc_command(const DocCommand& command) {
                 continue;
             }
             std::optional<std::string> const near = nearest_topic(word);
-            say(fmt::format("brokersim: {} is not known{}\n", word,
-                            near ? fmt::format("; did you mean {}?", *near) : ""));
-            return ExitCode::usage;
+            fail_with(ExitCode::usage, "{} is not known{}", word,
+                      near ? fmt::format("; did you mean {}?", *near) : "");
         }
         print_text(text);
     }
     return ExitCode::ok;
+}
+
+}  // namespace
+
+void add_doc_command(CommandLine& line) {
+    static DocCommand topics;
+    CLI::App& doc = line.add(
+        "doc", "explain a key, fault kind, knob, property, rule or probe",
+        [] { return doc_command(topics); }, line.get_subcommand("scenario"));
+    doc.add_option("word", topics.words,
+                   "what to explain; properties, rules, probes and events give lists (default: "
+                   "the format, on one page)");
+    doc.add_flag("--schema", topics.schema, "print the JSON schema for editors");
+    doc.add_flag("--coverage", topics.coverage,
+                 "print which scenarios cover each row of the catalogues");
 }
 
 }  // namespace brokersim

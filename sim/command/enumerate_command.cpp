@@ -7,10 +7,10 @@
 #include "sim/engine/check_tripped.h"
 #include "sim/enumerate/cluster_enumeration.h"
 #include "sim/enumerate/log_enumeration.h"
-#include "sim/harness/run_text.h"
-#include "sim/harness/scenario_files.h"
+#include "sim/findings/run_text.h"
 #include "sim/process/run_program.h"
 #include "sim/process/wall_clock.h"
+#include "sim/selection/scenarios.h"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>

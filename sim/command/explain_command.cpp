@@ -1,10 +1,7 @@
-// Repeats the run with observers, and describes it.
-#include "sim/command/explain_command.h"
-
+// `brokersim explain` and `export`: a run described in words, or in the formats of other tools.
 #include "files/file_kind.h"
 #include "files/installation.h"
 #include "files/output.h"
-#include "files/text_input.h"
 #include "reports/check.h"
 #include "reports/diagnosis/explain.h"
 #include "reports/diagnosis/group_explanation.h"
@@ -14,18 +11,33 @@
 #include "reports/pages/perfetto.h"
 #include "reports/pages/shiviz.h"
 #include "reports/results/upgrade.h"
-#include "sim/harness/run_text.h"
-#include "sim/harness/scenario_files.h"
-#include "sim/harness/subject.h"
-#include "sim/run.h"
+#include "sim/command/command_line.h"
+#include "sim/findings/run_text.h"
+#include "sim/process/print.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
+#include <cstdint>
+#include <expected>
 #include <filesystem>
 #include <sstream>
+#include <string>
+#include <vector>
 
 namespace brokersim {
 namespace {
+
+struct ExplainCommand {
+    SubjectWords subject;
+    std::string message;  // "PRODUCER/NUMBER"; empty: the messages of the failure
+    bool verbose = false;
+};
+
+struct ExportCommand {
+    SubjectWords subject;
+    std::string format;
+    std::string message;  // for shiviz; empty: those of the failure, or all if the run passes
+};
 
 ExitCode explain_run(const Subject& subject, const ExplainCommand& command) {
     reports::Timeline timeline;
@@ -34,24 +46,14 @@ ExitCode explain_run(const Subject& subject, const ExplainCommand& command) {
     options.excerpt = ExcerptOptions{reports::upgrade_message_id(command.message)};
     options.full_report = true;
     options.find_needed_faults = command.message.empty();
-    options.plan = subject.recorded_plan();
     RunResult const result = run_subject(subject, options);
     warn_if_diverged(subject, result.trace_hash);
     std::string text = fmt::format("{}  seed {}  {}\n", subject.scenario.name,
                                    seed_text(subject.seed), name_of(result.verdict));
     if (!command.message.empty()) {
-        std::optional<std::uint32_t> const message =
-            timeline.find(reports::upgrade_message_id(command.message));
-        if (!message) {
-            say(
-                fmt::format("brokersim: there is no message {} in this run. An id is "
-                            "PRODUCER/NUMBER: producers from 1 to {}, numbers from 0\n",
-                            command.message,
-                            timeline.messages.empty() ? 0 : timeline.messages.back().producer));
-            return ExitCode::usage;
-        }
+        std::uint32_t const message = find_message(timeline, command.message);
         text +=
-            reports::ladder_text(timeline, *message) + reports::deliveries_text(timeline, *message);
+            reports::ladder_text(timeline, message) + reports::deliveries_text(timeline, message);
     } else if (result.verdict == RunVerdict::fail) {
         text += "violated: " + failure_sentence(result) + "\n";
         text += failure_story(result, timeline);
@@ -70,19 +72,6 @@ ExitCode explain_run(const Subject& subject, const ExplainCommand& command) {
     return ExitCode::ok;
 }
 
-}  // namespace
-
-ExitCode explain_command(const ExplainCommand& command, const std::vector<std::string>& arguments) {
-    std::expected<Subject, ExitCode> const subject =
-        find_watched(command.subject, command.seed, false, arguments);
-    if (!subject) {
-        return subject.error();
-    }
-    return observe([&] { return explain_run(*subject, command); });
-}
-
-namespace {
-
 bool is_history(const std::string& path) {
     constexpr std::size_t enough = 4096;
     std::error_code ignored;
@@ -95,23 +84,22 @@ bool is_history(const std::string& path) {
 /// Exports a recorded client history. It has no run to repeat, so only some formats are possible.
 ExitCode export_history(const std::string& path, const std::string& format) {
     if (format != "jepsen" && format != "history") {
-        say(
-            fmt::format("brokersim: {} is a history of clients, which becomes history or jepsen; "
-                        "{} needs the run\n",
-                        path, format));
-        return ExitCode::usage;
+        fail_with(ExitCode::usage,
+                  "{} is a history of clients, which becomes history or jepsen; "
+                  "{} needs the run",
+                  path, format);
     }
     TextInput input{path};
     std::string cut;
     auto const history = reports::read_history(input, path, cut);
     if (!history) {
-        say(fmt::format("brokersim: {}\n", history.error().text));
+        warn("{}", history.error().text);
         return history.error().kind == reports::ReadError::Kind::transactional
                    ? ExitCode::unsupported
                    : ExitCode::cannot_judge;
     }
     if (!cut.empty()) {
-        say(fmt::format("brokersim: {}; the rest is exported\n", cut));
+        warn("{}; the rest is exported", cut);
     }
     std::ostringstream text;
     if (format == "jepsen") {
@@ -129,7 +117,6 @@ ExitCode export_run(const Subject& subject, const ExportCommand& command) {
     RunOptions options;
     options.timeline = &timeline;
     options.history_json = &text;
-    options.plan = subject.recorded_plan();
     RunResult const result = run_subject(subject, options);
     warn_if_diverged(subject, result.trace_hash);
     if (command.format == "perfetto") {
@@ -137,27 +124,18 @@ ExitCode export_run(const Subject& subject, const ExportCommand& command) {
     } else if (command.format == "shiviz") {
         std::vector<std::uint32_t> messages = result.diagnosis.messages;
         if (!command.message.empty()) {
-            std::optional<std::uint32_t> const message =
-                timeline.find(reports::upgrade_message_id(command.message));
-            if (!message) {
-                say(fmt::format("brokersim: there is no message {} in this run\n",
-                                command.message));
-                return ExitCode::usage;
-            }
-            messages = {*message};
+            messages = {find_message(timeline, command.message)};
         } else if (!messages.empty()) {
-            say(
-                fmt::format("only the {} of {} messages that the failure concerns; --message "
-                            "names another\n",
-                            messages.size(), timeline.messages.size()));
+            say("only the {} of {} messages that the failure concerns; --message "
+                "names another\n",
+                messages.size(), timeline.messages.size());
         }
         text = reports::shiviz_log(timeline, messages);
     } else if (command.format == "jepsen") {
         std::istringstream recorded{text};
         auto const history = reports::read_history(recorded, "the run's history");
         if (!history) {
-            say(fmt::format("brokersim: {}\n", history.error().text));
-            return ExitCode::internal;
+            fail_with(ExitCode::internal, "{}", history.error().text);
         }
         text = reports::jepsen_edn(*history);
     }
@@ -165,21 +143,43 @@ ExitCode export_run(const Subject& subject, const ExportCommand& command) {
     return ExitCode::ok;
 }
 
-}  // namespace
-
 ExitCode export_command(const ExportCommand& command, const std::vector<std::string>& arguments) {
     if (!command.message.empty() && command.format != "shiviz") {
-        say("brokersim: --message is ignored: it is only for --format shiviz\n");
+        warn("--message is ignored: it is only for --format shiviz");
     }
-    if (is_history(command.subject)) {
-        return export_history(command.subject, command.format);
+    if (is_history(command.subject.name)) {
+        return export_history(command.subject.name, command.format);
     }
-    std::expected<Subject, ExitCode> const subject =
-        find_watched(command.subject, command.seed, false, arguments);
-    if (!subject) {
-        return subject.error();
-    }
-    return observe([&] { return export_run(*subject, command); });
+    return observe(command.subject, arguments,
+                   [&](const Subject& subject) { return export_run(subject, command); });
+}
+
+}  // namespace
+
+void add_explain_command(CommandLine& line) {
+    static ExplainCommand explain;
+    CLI::App& command =
+        line.add("explain", "describe how a run came to fail, or the way of one message", [&] {
+            return observe(explain.subject, line.arguments,
+                           [](const Subject& subject) { return explain_run(subject, explain); });
+        });
+    add_subject(command, explain.subject);
+    command.add_option("--message", explain.message, "PRODUCER/NUMBER");
+    command.add_flag("-v,--verbose", explain.verbose, "also the sums of sends and reads");
+}
+
+void add_export_command(CommandLine& line) {
+    static ExportCommand exported;
+    CLI::App& command = line.add("export", "write a run in the format of another tool",
+                                 [&] { return export_command(exported, line.arguments); });
+    add_subject(command, exported.subject,
+                "a bundle (folder or repro.json), a scenario with --seed or with one listed seed, "
+                "or a recorded history");
+    command.add_option("--format", exported.format, "history, jepsen, perfetto or shiviz")
+        ->required()
+        ->check(CLI::IsMember({"history", "jepsen", "perfetto", "shiviz"}));
+    command.add_option("--message", exported.message,
+                       "shiviz: only this message (PRODUCER/NUMBER)");
 }
 
 }  // namespace brokersim

@@ -1,6 +1,7 @@
 // brokersim-live: `brokersim live`, in a program of its own because of librdkafka.
 #include "files/installation.h"
 #include "sim/command/command_line.h"
+#include "sim/command/commands.h"
 #include "sim/live/live_command.h"
 #include "sim/live/member_program.h"
 

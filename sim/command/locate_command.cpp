@@ -1,28 +1,35 @@
-// Prints which code ran before failures and rarely otherwise.
-#include "sim/command/locate_command.h"
-
+// `brokersim locate`: prints which code ran before failures and rarely otherwise.
 #include "broker_core/base/append_text.h"
 #include "files/escape.h"
-#include "files/installation.h"
 #include "files/output.h"
 #include "files/write_file.h"
 #include "reports/results/groups.h"
-#include "sim/command/run_command.h"
+#include "sim/command/command_line.h"
 #include "sim/coverage/coverage.h"
-#include "sim/harness/bundle.h"
-#include "sim/harness/scenario_files.h"
-#include "sim/harness/scenario_runs.h"
-#include "sim/harness/subject.h"
+#include "sim/findings/bundle.h"
 #include "sim/locate/locate.h"
+#include "sim/process/print.h"
 #include "sim/process/stop_signal.h"
+#include "sim/runner/worker.h"
+#include "sim/selection/expectations.h"
 
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cstdint>
 #include <filesystem>
+#include <optional>
+#include <string>
+#include <vector>
 
 namespace brokersim {
 namespace {
+
+struct LocateCommand {
+    SubjectWords subject;       // the seed of a scenario is the first to run
+    std::uint64_t seeds = 300;  // runs in which to look for more failures
+    std::uint64_t shown = 10;
+};
 
 std::string text_of(const Located& located, std::uint64_t shown) {
     std::string text = fmt::format(
@@ -56,7 +63,7 @@ std::string json_of(const Located& located, std::uint64_t shown) {
 /// The seeds to run: the one that the command names, then more seeds of its scenario.
 std::vector<std::uint64_t> seeds_for(const Subject& subject, const LocateCommand& command) {
     std::vector<std::uint64_t> seeds;
-    if (command.seed || !subject.folder.empty()) {
+    if (command.subject.seed || !subject.folder.empty()) {
         seeds.push_back(subject.seed);
     }
     std::vector<std::uint64_t> const more = seeds_of(subject.scenario, std::nullopt, command.seeds);
@@ -69,69 +76,64 @@ ExitCode locate_in(const Subject& subject, const LocateCommand& command) {
     LocateOptions options;
     options.seeds = seeds_for(subject, command);
     options.run = [&](std::uint64_t seed, const RunOptions& run) {
-        return run_timed(subject.scenario, seed, run, {.stop = &stop});
+        return run_timed(subject.scenario, seed, run, 0, &stop);
     };
     options.stops = [&] { return stop.asked(); };
     options.plan = subject.recorded_plan();
-    std::expected<Located, std::string> const located = locate(options);
-    if (!located) {
-        say(fmt::format("brokersim: {}\n", located.error()));
-        return ExitCode::environment;
-    }
+    Located const located = value_or_fail(locate(options), ExitCode::environment);
     if (stop.asked()) {
         return stop.exit_code();
     }
-    if (located->failures == 0) {
-        say(fmt::format("brokersim: none of {} runs fails\n", located->runs));
-        return ExitCode::nothing_ran;
+    if (located.failures == 0) {
+        fail_with(ExitCode::nothing_ran, "none of {} runs fails", located.runs);
     }
     bool const is_other =
-        ((command.seed || subject.repro) && located->seed != subject.seed) ||
-        (subject.repro && located->group != reports::group_of(subject.repro->signature));
+        ((command.subject.seed || subject.repro) && located.seed != subject.seed) ||
+        (subject.repro && located.group != reports::group_of(subject.repro->signature));
     if (is_other) {
-        say(
-            fmt::format("brokersim: the named failure does not occur in this build; the suspects "
-                        "are those of seed {:#018x}\n",
-                        located->seed));
+        warn(
+            "the named failure does not occur in this build; the suspects "
+            "are those of seed {:#018x}",
+            located.seed);
     } else if (!subject.folder.empty()) {
-        std::filesystem::path const path = std::filesystem::path{subject.folder} / suspects_file;
-        if (auto const written = write_file(path.string(), text_of(*located, command.shown));
-            !written) {
-            say(fmt::format("brokersim: cannot write {}: {}\n", path.string(), written.error()));
-            return ExitCode::environment;
-        }
+        std::string const path = std::filesystem::path{subject.folder} / suspects_file;
+        require_written(write_file(path, text_of(located, command.shown)), path);
     }
-    if (command.json) {
-        print_json_line(json_of(*located, command.shown));
+    if (command.subject.json) {
+        print_json_line(json_of(located, command.shown));
     } else {
-        print_text(text_of(*located, command.shown));
+        print_text(text_of(located, command.shown));
     }
     return ExitCode::ok;
 }
 
 }  // namespace
 
-ExitCode locate_command(const LocateCommand& command, const std::vector<std::string>& arguments) {
-    if (!has_coverage()) {
-        say(
-            fmt::format("brokersim: this build does not report which code runs; in a checkout:\n"
-                        "    ./dev locate {}\n",
-                        shell_quoted(command.subject)));
-        return ExitCode::unsupported;
-    }
-    // find_watched() needs a seed for a scenario, but any will do.
-    bool const needs_seed = !is_bundle(command.subject);
-    std::expected<Subject, ExitCode> const subject =
-        find_watched(command.subject, needs_seed ? command.seed.value_or(0) : command.seed,
-                     command.json, arguments);
-    if (!subject) {
-        return subject.error();
-    }
-    std::string const path =
-        subject->folder.empty() ? subject->name : subject->folder + "/scenario.json";
-    return supervise(
-        [&] { return locate_in(*subject, command); },
-        [&](const Hang& hang) { return report_hang({}, path, subject->scenario, hang); });
+void add_locate_command(CommandLine& line) {
+    static LocateCommand locate;
+    CLI::App& command =
+        line.add("locate", "rank the functions of the broker that probably hold the bug", [&] {
+            SubjectWords words = locate.subject;
+            if (!has_coverage()) {
+                fail_with(ExitCode::unsupported,
+                          "this build does not report which code runs; in a checkout:\n    ./dev "
+                          "locate {}",
+                          shell_quoted(words.name));
+            }
+            // A scenario needs a seed to be a subject, but any will do.
+            words.seed = is_bundle(words.name) ? words.seed : words.seed.value_or(0);
+            return observe(words, line.arguments,
+                           [](const Subject& subject) { return locate_in(subject, locate); });
+        });
+    add_subject(command, locate.subject,
+                "a bundle (folder or repro.json), or a scenario, whose --seed runs first; needs "
+                "the build of `./dev locate`");
+    command
+        .add_option("--seeds", locate.seeds,
+                    "runs in which to find more failures of the same kind (default 300)")
+        ->check(CLI::Range(std::uint64_t{0}, std::uint64_t{1'000'000}));
+    command.add_option("--top", locate.shown, "functions to print (default 10)");
+    command.add_flag("--json", locate.subject.json, "one JSON object on stdout");
 }
 
 }  // namespace brokersim

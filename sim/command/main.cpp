@@ -1,11 +1,9 @@
 // The commands of brokersim itself.
 #include "sim/command/command_line.h"
+#include "sim/command/commands.h"
 #include "sim/command/with_broker.h"
 #include "sim/process/own_executable.h"
-#include "sim/process/print.h"
 #include "sim/process/run_program.h"
-
-#include <fmt/core.h>
 
 #include <filesystem>
 
@@ -17,11 +15,10 @@ ExitCode hand_over(const CommandLine& line, const LiveCommand& /*command*/) {
     std::filesystem::path const program =
         std::filesystem::path{own_executable()}.parent_path() / "brokersim-live";
     become_executable(program.string(), line.arguments);
-    say(
-        fmt::format("brokersim: {} was not built, because librdkafka was not installed "
-                    "(Debian: librdkafka-dev)\n",
-                    program.string()));
-    return ExitCode::unsupported;
+    fail_with(ExitCode::unsupported,
+              "{} was not built, because librdkafka was not installed "
+              "(Debian: librdkafka-dev)",
+              program.string());
 }
 
 }  // namespace

@@ -28,10 +28,7 @@ void add_mutants_commands(CommandLine& line) {
     CLI::Option* const seeds = add_count(run_app, "--seeds", command.seeds, 1'000'000'000,
                                          "seeds per campaign (default: its budget)");
     add_seed(run_app, command.seed, "seed of all campaigns (default: a fixed one)");
-    run_app
-        .add_option("-j,--jobs", command.jobs,
-                    "campaigns at once (default: one per usable processor, if memory allows)")
-        ->check(CLI::Range(1, 1024));
+    add_runner_options(run_app, command.runner, command.runner.limited());
     CLI::Option* const shrink =
         run_app.add_flag("--shrink", command.shrink, "also shrink the scenario of each finding");
     CLI::Option* const update = run_app.add_flag("--update", command.update,

@@ -1,461 +1,346 @@
-// The first pass finds the event of the failure, the second one prints the events around it.
-#include "sim/command/replay_command.h"
-
-#include "files/escape.h"
+// `brokersim replay`: repeats a run, and compares it with the recorded one or with itself.
 #include "files/installation.h"
-#include "files/output.h"
-#include "reports/diagnosis/explain.h"
-#include "reports/diagnosis/lanes.h"
-#include "sim/command/branches.h"
-#include "sim/command/inevitable.h"
-#include "sim/command/replay_comparison.h"
-#include "sim/command/replay_unseen.h"
-#include "sim/command/run_command.h"
-#include "sim/harness/event_log.h"
-#include "sim/harness/run_text.h"
-#include "sim/harness/scenario_files.h"
-#include "sim/harness/subject.h"
+#include "files/text_input.h"
+#include "sim/command/command_line.h"
+#include "sim/command/futures.h"
+#include "sim/command/replay_log.h"
+#include "sim/engine/work_text.h"
+#include "sim/findings/comparison.h"
+#include "sim/findings/event_log.h"
+#include "sim/findings/run_text.h"
 #include "sim/planted/mutant.h"
 #include "sim/planted/mutant_build.h"
+#include "sim/planted/source_id.h"
 #include "sim/process/own_executable.h"
-#include "sim/process/run_program.h"
-#include "sim/run.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
-#include <span>
-#include <sstream>
+#include <chrono>
+#include <cstdint>
+#include <cstdio>
+#include <filesystem>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <thread>
+#include <unistd.h>
+#include <vector>
 
 namespace brokersim {
 namespace {
 
-struct Filter {
-    std::uint32_t node = 0;
-    std::string message;
+struct ReplayCommand {
+    SubjectWords subject;
+    LogOptions log;
+    std::string branch_at;                  // as typed
+    std::optional<std::uint64_t> branches;  // reruns of --branch-at, or of --inevitable per event
+    bool inevitable = false;
+    bool verbose = false;
+    bool watch = false;  // prints a result that fits on one screen
+    bool bisect = false;
+
+    /// All events that the options name.
+    [[nodiscard]] std::string events() const { return log.until + log.break_at + branch_at; }
 };
 
-std::optional<Filter> parse_filter(const std::string& text) {
-    Filter filter;
-    std::istringstream words{text};
-    for (std::string word; std::getline(words, word, ',');) {
-        if (word.starts_with("node=") ? filter.node != 0 : !filter.message.empty()) {
-            say(fmt::format(
-                "brokersim: a filter has one node and one msg: {} replaces the one before\n",
-                word));
-        }
-        if (word.starts_with("node=")) {
-            std::string const number = word.substr(word[5] == 'n' ? 6 : 5);
-            std::optional<std::uint64_t> const node = parse_seed(number);
-            if (!node || *node == 0 || *node > 64) {
-                return std::nullopt;
-            }
-            filter.node = static_cast<std::uint32_t>(*node);
-        } else if (word.starts_with("msg=")) {
-            filter.message = word.substr(4);
-        } else {
-            return std::nullopt;
-        }
-    }
-    return filter;
-}
-
-/// Finds the message that a filter names; prints an error if the run has no such message.
-std::expected<std::uint32_t, ExitCode> find_message(const reports::Timeline& timeline,
-                                                    const std::string& name) {
-    std::optional<std::uint32_t> const message = timeline.find(name);
-    if (!message) {
-        say(
-            fmt::format("brokersim: there is no message {} in this run: PRODUCER/NUMBER, as "
-                        "explain prints it\n",
-                        name));
-        return std::unexpected(ExitCode::usage);
-    }
-    return *message;
-}
-
-/// The numbers of the events that pass the filter, ascending; nothing if there is no filter.
-std::expected<std::optional<std::vector<std::uint64_t>>, ExitCode> events_left(
-    const Subject& subject, const Filter& filter) {
-    std::optional<std::vector<std::uint64_t>> left;
-    RunOptions options;
-    options.diagnose = false;
-    options.plan = subject.recorded_plan();
-    if (filter.node != 0) {
-        EventLog events;
-        events.watch(filter.node);
-        options.observer = &events;
-        run_subject(subject, options);
-        left = events.watched();
-    }
-    if (!filter.message.empty()) {
-        reports::Timeline timeline;
-        options.timeline = &timeline;
-        options.excerpt = ExcerptOptions{filter.message};
-        run_subject(subject, options);
-        auto const message = find_message(timeline, filter.message);
-        if (!message) {
-            return std::unexpected(message.error());
-        }
-        std::vector<std::uint64_t> its;
-        for (const reports::Rung& rung : timeline.rungs) {
-            bool const counts = rung.message == *message && is_listed(left, rung.event);
-            if (counts && (its.empty() || its.back() != rung.event)) {
-                its.push_back(rung.event);
-            }
-        }
-        left = std::move(its);
-    }
-    return left;
-}
-
-/// Prints the short log to stdout: the state changes, in one lane per broker.
-ExitCode print_lanes(const Subject& subject, const EventWindow& window, const Filter& filter) {
-    reports::Timeline timeline;
-    RunOptions options;
-    options.timeline = &timeline;
-    options.excerpt = ExcerptOptions{filter.message};
-    options.plan = subject.recorded_plan();
-    RunResult const result = run_subject(subject, options);
-    reports::LaneFilter lanes;
-    lanes.from = window.from;
-    lanes.to = window.to;
-    lanes.node = filter.node;
-    if (!filter.message.empty()) {
-        auto const message = find_message(timeline, filter.message);
-        if (!message) {
-            return message.error();
-        }
-        lanes.messages = {*message};
-        lanes.only_messages = true;
-    } else if (!result.diagnosis.messages.empty()) {
-        lanes.messages = {result.diagnosis.messages.front()};
-    }
-    print_text(reports::lanes_text(timeline, lanes));
-    return ExitCode::ok;
-}
-
-class PrintingSink final : public TraceSink {
-public:
-    PrintingSink(const EventWindow& window, const std::optional<std::vector<std::uint64_t>>& only)
-        : window_{window}, only_{only} {}
-
-    void line(std::uint64_t event, broker::Time time, std::string_view text) override {
-        if (event >= window_.from && event <= window_.to && is_listed(only_, event)) {
-            add_text(event_line(event, time.nanoseconds(), "    " + std::string{text}));
-        }
-    }
-
-private:
-    EventWindow window_;
-    const std::optional<std::vector<std::uint64_t>>& only_;
+/// A run, and the state hash of each of its events.
+struct Marked {
+    RunResult result;
+    std::vector<reports::EventMark> marks;
 };
-
-/// Returns two gdb command lines. The second defines `back`, which replays to the previous event.
-std::string debugger_text(const Subject& subject, std::uint64_t event) {
-    std::string const replay = fmt::format("replay {} --seed {} --break-at ",
-                                           shell_quoted(subject.name), seed_text(subject.seed));
-    std::string format;  // the replay command, escaped as a format string for gdb's `eval`
-    for (char const c : replay) {
-        format += c == '%' ? "%" : c == '"' || c == '\\' ? "\\" : "";
-        format += c;
-    }
-    std::string const alias = fmt::format(R"(alias back = eval "run {}%d", --$event)", format);
-    return fmt::format(
-        "to look around: gdb --args {0} {1}{2}, then run\n"
-        "to step back (`back` replays to the previous event):\n"
-        "    gdb -ex 'set confirm off' -ex 'set $event = {2}' -ex {3} -ex run --args {0} {1}{2}\n",
-        shell_quoted(own_executable()), replay, event, shell_quoted(alias));
-}
-
-/// Runs with --log full, --break-at or --until. Returns false if --until stopped the run early.
-/// violations: found by an earlier pass; the log marks them.
-bool run_loudly(const Subject& subject, const ReplayCommand& command, const EventWindow& window,
-                const std::optional<std::vector<std::uint64_t>>& only,
-                std::span<const Violation> violations = {}) {
+Marked run_marked(const Subject& subject) {
     EventLog events;
-    PrintingSink sink{window, only};
-    RunOptions options;
-    options.observer = &events;
-    options.diagnose = false;
-    options.plan = subject.recorded_plan();
-    if (command.log == LogKind::full) {
-        options.sink = &sink;
-        events.print(window.from, window.to);
-        if (only) {
-            events.print_only(*only);
+    Marked marked{run_subject(subject, {.full_report = true,
+                                        .observer = &events,
+                                        .keep_states = true,
+                                        .states_max = EventLog::states_max,
+                                        .find_needed_faults = true}),
+                  {}};
+    marked.marks = events.with_states(marked.result.states);
+    return marked;
+}
+
+std::string side(std::string_view who, const std::vector<reports::EventMark>& marks,
+                 std::uint64_t event) {
+    if (event == 0 || event > marks.size()) {
+        return fmt::format("  {:<9} the run has no event {}", who, event);
+    }
+    const reports::EventMark& mark = marks[event - 1];
+    return fmt::format("  {:<9} {:>12}  {}  (state {:08x})", who,
+                       reports::seconds_text(mark.time_ns), work_text(mark.kind, mark.target),
+                       mark.state);
+}
+
+/// The first event at which two runs differ in state hash, time or kind; 0: no difference.
+std::uint64_t first_difference(const std::vector<reports::EventMark>& a,
+                               const std::vector<reports::EventMark>& b) {
+    std::size_t const both = std::min(a.size(), b.size());
+    for (std::size_t i = 0; i < both; ++i) {
+        if (a[i].state != b[i].state || a[i].time_ns != b[i].time_ns || a[i].kind != b[i].kind) {
+            return i + 1;
         }
-        for (const Violation& violation : violations) {
-            events.remark(violation.event,
-                          fmt::format("VIOLATED {}: {}", violation.id, violation.text));
-        }
     }
-    if (command.break_at) {
-        say(debugger_text(subject, *command.break_at));
-        events.break_at(*command.break_at);
+    return a.size() == b.size() ? 0 : both + 1;
+}
+/// Compares the replay with the bundle's run, or else with a second replay.
+Comparison compare(const Subject& subject, const Marked& now) {
+    reports::Repro then;
+    std::vector<reports::EventMark> marks;
+    if (subject.repro) {
+        then = *subject.repro;
+        marks = reports::decode_marks(read_bytes(subject.folder + "/trace.hash").value_or(""));
+    } else {
+        Marked again = run_marked(subject);
+        then = {.source = source_id().source,
+                .trace_hash = again.result.trace_hash,
+                .checkpoints = again.result.checkpoints,
+                .events = again.result.events,
+                .signature = now.result.signature};
+        marks = std::move(again.marks);
     }
-    if (command.until) {
-        events.until(*command.until);
+    // Without trace.hash, as in a pin, the checkpoints give only a range of events.
+    auto const equal = std::ranges::mismatch(then.checkpoints, now.result.checkpoints).in1 -
+                       then.checkpoints.begin();
+    std::uint64_t const before = static_cast<std::uint64_t>(equal) * Trace::checkpoint_every;
+    std::string place =
+        fmt::format("between events {} and {}", before + 1, before + Trace::checkpoint_every);
+    if (std::uint64_t const event = marks.empty() ? 0 : first_difference(marks, now.marks)) {
+        place = fmt::format("at event {}\n{}\n{}", event, side("recorded", marks, event),
+                            side("now", now.marks, event));
     }
-    try {
-        run_subject(subject, options);
-    } catch (const RunLeft& left) {
-        flush_text();
-        say(fmt::format(
-            "stopped after event {}{}\n", left.event,
-            command.log == LogKind::none ? "; --log full prints the events up to it" : ""));
-        if (command.json) {
-            print_json_line(fmt::format(R"({{"v":1,"type":"stopped","event":{}}})", left.event));
-        }
-        return false;
-    }
-    events.end_event();
-    flush_text();
-    return true;
+    SeedOutcome const outcome =
+        outcome_of({.wanted = {.details = true}}, subject.scenario, now.result);
+    return compare_with_record(then, outcome.result, outcome.effective_faults(), place);
 }
 
-ExitCode bisect_code(ExitCode code, const Subject& subject, const RunResult& result) {
-    if (code == ExitCode::ok && result.verdict == RunVerdict::pass) {
-        return ExitCode::ok;
+/// The exit code for `git bisect run`, if the command wants that.
+ExitCode code_of(const ReplayCommand& command, const Comparison& compared) {
+    if (!command.bisect || compared.code == ExitCode::ok) {
+        return compared.code;
     }
-    bool const same = result.verdict == RunVerdict::fail &&
-                      (!subject.repro || result.signature == subject.repro->signature);
-    return same && code != ExitCode::nondeterminism ? ExitCode::finding : ExitCode::cannot_judge;
+    return compared.is_same_failure ? ExitCode::finding : ExitCode::cannot_judge;
 }
 
-/// The event of the failure, or the last one of a run that does not fail.
-std::uint64_t failed_at(const RunResult& result) {
-    return result.diagnosis.event > 0 ? result.diagnosis.event : result.events;
+SeedRequest unseen_request(const Subject& subject) {
+    return {.path = subject.repro ? subject.name : with_children(subject.name).front(),
+            .seed = subject.seed,
+            .is_bundle = subject.repro.has_value(),
+            .wanted = {.details = true, .json_line = subject.json, .text = true}};
 }
 
-std::uint64_t failed_at(const Subject& subject) {
-    if (subject.repro && subject.repro->failed_at > 0) {
-        return subject.repro->failed_at;
+/// Ends the replay of a run that hangs or crashes, or did so when it was recorded.
+ExitCode report_unseen(const Subject& subject, const ReplayCommand& command,
+                       const SeedOutcome& now) {
+    Comparison const compared =
+        subject.repro ? compare_with_record(*subject.repro, now.result, now.effective_faults())
+                      : Comparison{ExitCode::finding, true, ""};
+    if (subject.json) {
+        print_json_line(now.json_line);
     }
-    RunOptions options;
-    options.plan = subject.recorded_plan();
-    return failed_at(run_subject(subject, options));
-}
-
-bool counts_from_failure(const ReplayCommand::EventWords& words) {
-    return (words.until + words.break_at + words.branch_at).find("FAIL") != std::string::npos;
-}
-
-/// Resolves --until, --break-at and --branch-at, which may be relative to FAIL, to event numbers.
-void number_events(const Subject& subject, ReplayCommand& command) {
-    const ReplayCommand::EventWords& words = command.words;
-    std::uint64_t const fail = counts_from_failure(words) ? failed_at(subject) : 0;
-    command.until = parse_event(words.until, fail);
-    command.break_at = parse_event(words.break_at, fail);
-    if (command.break_at == 0U) {
-        command.break_at = 1;  // events count from 1, and FAIL-200 may resolve to 0
+    say(compared.text + now.text);
+    if (now.result.trace_hash == 0 &&
+        (command.log.log != "none" || command.inevitable || !command.events().empty())) {
+        warn(
+            "this run does not reach its end; to look at it, use --log full --until N, --break-at "
+            "N or "
+            "--branch-at N, with the number of an earlier event and no --filter");
     }
-    command.branch_at = parse_event(words.branch_at, fail);
+    return code_of(command, compared);
 }
 
-EventWindow events_up_to(std::uint64_t last) {
-    constexpr std::uint64_t usual = 200;
-    return {last - std::min(last, usual), last};
-}
-
-/// The events to print if the command needs only the start of the run; nothing if it needs the
-/// whole run. The replay then skips the later events, because the run may hang in them.
-std::optional<EventWindow> part_asked(const ReplayCommand& command, const Filter& filter) {
-    bool const needs_all = filter.node != 0 || !filter.message.empty() ||
-                           command.log == LogKind::brief ||
-                           (command.window + command.words.until).find("FAIL") != std::string::npos;
-    if (needs_all || (!command.until && (!command.break_at || command.log == LogKind::full))) {
-        return std::nullopt;
+ExitCode replay_in_worker(const Subject& subject, const ReplayCommand& command) {
+    SeedRequest const request = unseen_request(subject);
+    SeedOutcome const now =
+        Runner{RunnerOptions{.jobs = 1, .timeout_ns = subject.scenario.run.wall_limit.nanoseconds()}
+                   .limited()}
+            .play(request);
+    if (now.is_trouble()) {
+        throw CommandError{ExitCode::environment, now.end->text};
     }
-    std::uint64_t const last = command.until.value_or(0);
-    EventWindow window =
-        command.window.empty() ? events_up_to(last) : *parse_window(command.window, 0);
-    window.to = std::min(window.to, last);
-    return window;
-}
-
-/// The events to print, given the run's result. Nothing if the window ends before it begins once
-/// FAIL is resolved.
-std::optional<EventWindow> window_asked(const ReplayCommand& command, const Filter& filter,
-                                        const RunResult& result) {
-    std::uint64_t const fail = failed_at(result);
-    std::optional<EventWindow> window = EventWindow{};
-    if (!command.window.empty()) {
-        window = parse_window(command.window, fail);
-    } else if (command.log == LogKind::full && filter.message.empty()) {
-        window = command.until ? events_up_to(std::min(*command.until, result.events))
-                               : parse_window("FAIL-200..FAIL+20", fail);
-    }
-    if (!window) {
-        say(fmt::format("brokersim: --window \"{}\" ends before it begins: FAIL is event {}\n",
-                        command.window, fail));
-    } else if (command.until) {
-        window->to = std::min(window->to, *command.until);
-    }
-    return window;
+    return report_unseen(subject, command, now);
 }
 
 void warn_of_ignored_options(const ReplayCommand& command) {
     auto const warn_if = [](bool is_ignored, std::string_view option, std::string_view why) {
         if (is_ignored) {
-            say(fmt::format("brokersim: {} has no effect {}\n", option, why));
+            warn("{} has no effect {}", option, why);
         }
     };
-    const ReplayCommand::EventWords& words = command.words;
-    bool const branches = command.inevitable || !words.branch_at.empty();
-    bool const logs = command.log != LogKind::none;
+    const LogOptions& words = command.log;
+    bool const branches = command.inevitable || !command.branch_at.empty();
+    bool const logs = words.log != "none";
     std::string_view const beside = command.inevitable ? "with --inevitable" : "with --branch-at";
-    warn_if(command.inevitable && !words.branch_at.empty(), "--branch-at", beside);
+    warn_if(command.inevitable && !command.branch_at.empty(), "--branch-at", beside);
     warn_if(branches && !words.until.empty(), "--until", beside);
     warn_if(branches && !words.break_at.empty(), "--break-at", beside);
     warn_if(branches && logs, "--log", beside);
     warn_if(!branches && command.branches, "--seeds", "without --branch-at or --inevitable");
-    warn_if(!logs && !command.window.empty(), "--window", "without --log");
-    warn_if(!logs && !command.filter.empty(), "--filter", "without --log");
+    warn_if(!logs && !words.window.empty(), "--window", "without --log");
+    warn_if(!logs && !words.filter.empty(), "--filter", "without --log");
 }
-
-/// Whether the text is a valid window for at least one value of FAIL.
-bool is_window(const std::string& text) {
-    return parse_window(text, 0) || parse_window(text, UINT64_MAX / 2);
-}
-
-ExitCode replay_subject(const Subject& subject, ReplayCommand command, const Filter& filter) {
+ExitCode replay_subject(const Subject& subject, const ReplayCommand& command, ReplayLog& log) {
     warn_of_ignored_options(command);
-    if (subject.has_crashed() ||
-        (subject.is_unseen() && (command.inevitable || counts_from_failure(command.words)))) {
-        return replay_unseen(subject, command);
+    bool const counts_from_failure = command.events().contains("FAIL");
+    if (subject.is_unseen() && (command.inevitable || counts_from_failure)) {
+        return replay_in_worker(subject, command);
     }
     if (command.inevitable) {
         return replay_inevitable(subject, command.branches.value_or(usual_futures));
     }
-    if (std::uint32_t const brokers = drawn_run(subject.scenario, subject.seed).brokers;
-        filter.node > brokers) {
-        say(fmt::format("brokersim: --filter: this run has no broker behind n{}\n", brokers));
+    std::uint64_t fail = subject.repro ? subject.repro->failed_at : 0;
+    fail = fail == 0 && counts_from_failure ? failed_at(run_subject(subject)) : fail;
+    if (std::optional<std::uint64_t> const event = parse_event(command.branch_at, fail)) {
+        return replay_branches(subject, *event, command.branches.value_or(100));
     }
-    number_events(subject, command);
-    if (command.branch_at) {
-        return replay_branches(subject, *command.branch_at, command.branches.value_or(100));
-    }
-    std::optional<EventWindow> const part = part_asked(command, filter);
     ExitCode const stopped_early = command.bisect ? ExitCode::cannot_judge : ExitCode::ok;
-    if (part && !run_loudly(subject, command, *part, std::nullopt)) {
-        say("a part of a run has no verdict and marks no violations; --window A..B without --until "
-            "does\n");
+    if (!log.print_start(subject, fail)) {
         return stopped_early;
     }
     if (subject.is_unseen()) {
-        return replay_unseen(subject, command);
+        return replay_in_worker(subject, command);
     }
     Marked const now = run_marked(subject);
     const RunResult& result = now.result;
-    if (command.break_at > result.events || command.until > result.events) {
-        say(fmt::format("brokersim: {}: the run ends with event {}\n",
-                        command.break_at > result.events ? "--break-at" : "--until",
-                        result.events));
+    if (!log.print_rest(subject, result)) {
+        return stopped_early;
     }
-    std::optional<EventWindow> const window = window_asked(command, filter, result);
-    if (!window) {
-        return ExitCode::usage;
-    }
-    if (command.log == LogKind::brief) {
-        if (ExitCode const printed = print_lanes(subject, *window, filter);
-            printed != ExitCode::ok) {
-            return printed;
-        }
-    }
-    if (!part && (command.log == LogKind::full || command.break_at || command.until)) {
-        auto const only = events_left(subject, filter);
-        if (!only) {
-            return only.error();
-        }
-        if (!run_loudly(subject, command, *window, *only, result.violations)) {
-            return stopped_early;
-        }
-    }
-    flush_text();  // keeps the log before the report if both go to one file
-    Comparison const compared =
-        subject.repro ? compare_with_record(subject, now) : compare_with_itself(subject, now);
-    if (command.json) {
+    Comparison const compared = compare(subject, now);
+    if (subject.json) {
         print_json_line(seed_line(result, subject.scenario.hash));
     } else if (command.verbose && !command.bisect) {
         say(report_text(result));
     }
     say(compared.text);
     if (command.bisect) {
-        return bisect_code(compared.code, subject, result);
+        return code_of(command, compared);
     }
     if (command.watch && result.verdict == RunVerdict::fail) {
-        say(fmt::format("{}to explain it:\n    {} explain {}\n", failure_text(result),
-                        program_call(), subject.as_typed()));
+        say("{}to explain it:\n    {} explain {}\n", failure_text(result), program_call(),
+            subject.as_typed());
     } else if (compared.code != ExitCode::ok) {
         say(closing_block(result, subject.reproducing_path(), subject.repro ? subject.name : ""));
-    } else if (!command.json) {
+    } else if (!subject.json) {
         say(verdict_text(result));
     }
     return compared.code;
 }
 
+ExitCode replay_once(const ReplayCommand& command, const std::vector<std::string>& arguments) {
+    ExitCode const code = reporting_errors([&] {
+        ReplayLog log{command.log};
+        Subject const subject = find_subject(command.subject);
+        if (!command.log.break_at.empty() && !subject.scenario.plant.empty() &&
+            planted_mutant().empty()) {
+            become_executable(mutant_for_debugger(mutant_name(subject.scenario.plant)), arguments);
+        }
+        if (std::optional<ExitCode> const handed = hand_over(subject.scenario, arguments)) {
+            return *handed;
+        }
+        auto const on_hang = [&](const Hang& hang) {
+            RunResult const run = lost_run(subject.scenario, subject.seed, end_by(hang));
+            return report_unseen(subject, command,
+                                 outcome_of(unseen_request(subject), subject.scenario, run));
+        };
+        return supervise([&] { return replay_subject(subject, command, log); }, on_hang);
+    });
+    bool const is_skipped = code == ExitCode::scenario || code == ExitCode::unsupported ||
+                            code == ExitCode::environment;
+    return command.bisect && is_skipped ? ExitCode::cannot_judge : code;
+}
+
+/// Replays, waits until this executable has been built again, and becomes the new one.
+ExitCode replay_after_each_build(const ReplayCommand& command,
+                                 const std::vector<std::string>& arguments) {
+    std::string const path = own_executable();
+    auto const built_at = [&path] {
+        std::error_code ignored;
+        return std::filesystem::last_write_time(path, ignored);
+    };
+    auto const since = built_at();
+    if (isatty(STDERR_FILENO) != 0) {
+        std::fputs("\x1b[H\x1b[2J", stderr);  // clear the screen for each build
+    }
+    // If the replay is handed to an executable with a planted bug, --watched makes that executable
+    // replay only once. This process waits for the next build, and rebuilds it.
+    std::vector<std::string> words = arguments;
+    std::ranges::replace(words, std::string{"--watch"}, std::string{"--watched"});
+    ExitCode const code = replay_once(command, words);
+    if (code == ExitCode::usage) {
+        return code;  // a new build cannot fix a wrong command line
+    }
+    say("\nwaiting for the next build; Ctrl-C stops\n");
+    // The linker has finished once the file stays unchanged for a while.
+    for (auto last = since;
+         last == since || last != built_at() || access(path.c_str(), X_OK) != 0;) {
+        last = built_at();
+        std::this_thread::sleep_for(std::chrono::milliseconds{200});
+    }
+    words = arguments;
+    words.insert(words.begin(), path);
+    replace_process({path, words});
+    return code;
+}
+
+void add_event(CLI::App& command, const char* option, std::string& event, const char* help) {
+    add_text(command, option, help, [option, &event](const std::string& text) {
+        if (!parse_event(text, 0)) {
+            throw CLI::ValidationError(
+                option, "\"" + text + "\" is not the number of an event, nor FAIL-20 or the like");
+        }
+        event = text;
+    });
+}
+
 }  // namespace
 
-std::optional<std::uint64_t> parse_event(const std::string& text, std::uint64_t fail) {
-    if (!text.starts_with("FAIL")) {
-        return parse_seed(text);
-    }
-    if (text.size() == 4) {
-        return fail;
-    }
-    std::optional<std::uint64_t> const by = parse_seed(text.substr(5));
-    if (!by || (text[4] != '-' && text[4] != '+')) {
-        return std::nullopt;
-    }
-    return text[4] == '+' ? fail + *by : fail > *by ? fail - *by : 0;
-}
+void add_replay_command(CommandLine& line) {
+    static ReplayCommand replay;
 
-std::optional<EventWindow> parse_window(const std::string& text, std::uint64_t fail) {
-    std::size_t const dots = text.find("..");
-    if (dots == std::string::npos) {
-        return std::nullopt;
-    }
-    std::optional<std::uint64_t> const from = parse_event(text.substr(0, dots), fail);
-    std::optional<std::uint64_t> const to = parse_event(text.substr(dots + 2), fail);
-    if (!from || !to || *from > *to) {
-        return std::nullopt;
-    }
-    return EventWindow{*from, *to};
-}
-
-ExitCode replay_command(const ReplayCommand& command, const std::vector<std::string>& arguments) {
-    std::optional<Filter> const filter = parse_filter(command.filter);
-    if (!filter) {
-        say(
-            fmt::format("brokersim: --filter \"{}\" is not node=nN, msg=PRODUCER/NUMBER or both, "
-                        "separated by a comma\n",
-                        command.filter));
-        return ExitCode::usage;
-    }
-    if (!command.window.empty() && !is_window(command.window)) {
-        say(
-            fmt::format("brokersim: --window \"{}\" is not A..B: two event numbers (FAIL, FAIL-200 "
-                        "and FAIL+20 are event numbers), the smaller first\n",
-                        command.window));
-        return ExitCode::usage;
-    }
-    std::expected<Subject, ExitCode> const subject =
-        find_subject(command.subject, command.seed, command.json);
-    if (!subject) {
-        return command.bisect && subject.error() != ExitCode::usage ? ExitCode::cannot_judge
-                                                                    : subject.error();
-    }
-    if (!command.words.break_at.empty() && !subject->scenario.plant.empty() &&
-        planted_mutant().empty()) {
-        become_executable(mutant_for_debugger(mutant_name(subject->scenario.plant)), arguments);
-    }
-    if (std::optional<ExitCode> const handed = hand_over(subject->scenario, arguments)) {
-        return command.bisect && *handed == ExitCode::unsupported ? ExitCode::cannot_judge
-                                                                  : *handed;
-    }
-    return supervise([&] { return replay_subject(*subject, command, *filter); },
-                     [&](const Hang& hang) { return replay_hung(*subject, command, hang); });
+    static bool watched = false;  // the parent process runs `replay --watch`
+    CLI::App& command =
+        line.add("replay", "repeat a run and compare it with the recorded one", [&] {
+            if (replay.watch) {
+                return replay_after_each_build(replay, line.arguments);
+            }
+            replay.watch = watched;
+            return replay_once(replay, line.arguments);
+        });
+    add_subject(command, replay.subject);
+    command.add_flag("--json", replay.subject.json, "one JSON object on stdout, after any --log");
+    command.add_flag("-v,--verbose", replay.verbose, "the full report, with every counter");
+    command
+        .add_option("--log", replay.log.log,
+                    "none; short: a line per state change; full: every event of the window")
+        ->check(CLI::IsMember({"none", "short", "full"}));
+    command.add_option("--window", replay.log.window,
+                       "events A..B that the log shows; FAIL-200..FAIL+20: those around the "
+                       "failure");
+    command.add_option("--filter", replay.log.filter, "node=nN,msg=PRODUCER/NUMBER");
+    add_event(command, "--until", replay.log.until, "stop the run after this event");
+    add_event(command, "--break-at", replay.log.break_at,
+              "raise SIGTRAP before this event, for a debugger; FAIL-20: 20 "
+              "events before the failure");
+    add_event(command, "--branch-at", replay.branch_at,
+              "count how often the run fails if the order of events and the latencies of messages "
+              "differ after this event");
+    command.add_flag("--inevitable", replay.inevitable,
+                     "find the event after which the run fails, whatever follows");
+    command
+        .add_option("--seeds", replay.branches,
+                    "runs of --branch-at (default 100), or of --inevitable for each event "
+                    "(default 40)")
+        ->check(CLI::Range(std::uint64_t{1}, std::uint64_t{1'000'000}));
+    command
+        .add_flag("--bisect", replay.bisect,
+                  "for git bisect: exit 0 if the failure is gone, 1 if its signature is "
+                  "the same, else 125")
+        ->excludes("--branch-at", "--inevitable");
+    command.add_flag("--watch", replay.watch, "replay after every build, until Ctrl-C");
+    command.add_flag("--watched", watched)->group("");
+    command.footer(
+        "Exit codes: 0 the run passes, 1 it fails, 4 it differs although the sources are the same, "
+        "6 it is void.");
 }
 
 }  // namespace brokersim

@@ -1,31 +1,36 @@
-// Repeats a run with observers and draws it, or reads the results of a campaign.
-#include "sim/command/report_command.h"
-
+// `brokersim report`: a finding, a run or a campaign as one HTML file.
 #include "files/text_input.h"
 #include "files/write_file.h"
 #include "reports/pages/campaign_page.h"
-#include "reports/results/summary.h"
-#include "sim/campaign/merge_command.h"
-#include "sim/command/inevitable.h"
-#include "sim/harness/run_text.h"
-#include "sim/harness/scenario_files.h"
-#include "sim/harness/subject.h"
+#include "sim/campaign/merge_parts.h"
+#include "sim/command/command_line.h"
+#include "sim/command/futures.h"
+#include "sim/findings/bundle.h"
+#include "sim/findings/run_text.h"
+#include "sim/process/print.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
+#include <cstdint>
 #include <filesystem>
+#include <optional>
+#include <string>
 
 namespace brokersim {
 namespace {
 
+struct ReportCommand {
+    SubjectWords subject;                   // or the folder of a campaign
+    bool inevitable = false;                // adds the failure-rate curve of `replay --inevitable`
+    std::uint64_t futures = usual_futures;  // reruns per point of that curve
+    std::string out;  // empty: report.html in the folder, or a file in the current one
+};
+
 namespace files = std::filesystem;
 
 ExitCode write_page(const std::string& path, const std::string& page) {
-    if (auto const written = write_file(path, page); !written) {
-        say(fmt::format("brokersim: cannot write {}: {}\n", path, written.error()));
-        return ExitCode::environment;
-    }
+    require_written(write_file(path, page), path);
     if (path != standard_output) {
         print_line(path);
     }
@@ -41,24 +46,22 @@ std::string link_base(const std::string& page, const std::string& campaign) {
 }
 
 ExitCode report_campaign(const ReportCommand& command) {
-    std::string const own = (files::path{command.subject} / "report.html").string();
+    std::string const own = (files::path{command.subject.name} / "report.html").string();
     std::string const out = command.out.empty() ? own : command.out;
-    auto const inputs = inputs_of_reports(command.subject);
+    auto const inputs = inputs_of_reports(command.subject.name);
     if (!inputs) {
         auto const page = read_bytes(own);
-        say(fmt::format("brokersim: {}\n{}", inputs.error(),
-                        page ? "this is the page that the merge wrote\n" : ""));
+        say("brokersim: {}\n{}", inputs.error(),
+            page ? "this is the page that the merge wrote\n" : "");
         return page ? write_page(out, *page) : ExitCode::incomplete;
     }
-    auto const parts = read_parts(*inputs);
-    if (!parts) {
-        return parts.error();
-    }
-    reports::Summary summary = summary_of(parts->results, parts->manifest, parts->options);
-    read_bundles(command.subject, summary);
-    say(reports::closing_text(summary, command.subject));
-    return worse(write_page(out, reports::campaign_page(summary, link_base(out, command.subject))),
-                 parts->results.refused().empty() ? ExitCode::ok : ExitCode::incomplete);
+    MergedParts const parts = read_parts(*inputs);
+    reports::Summary summary = summary_of(parts.results, parts.manifest, parts.options);
+    read_bundles(command.subject.name, summary);
+    say(reports::closing_text(summary, command.subject.name));
+    return worse(
+        write_page(out, reports::campaign_page(summary, link_base(out, command.subject.name))),
+        parts.results.refused().empty() ? ExitCode::ok : ExitCode::incomplete);
 }
 
 /// The ranking that `locate` saved in the bundle; empty if there is none.
@@ -94,7 +97,6 @@ ExitCode report_run(const Subject& subject, const ReportCommand& command) {
     options.excerpt.emplace();
     options.full_report = true;
     options.find_needed_faults = true;
-    options.plan = subject.recorded_plan();
     RunResult const result = run_subject(subject, options);
     bool const diverged = warn_if_diverged(subject, result.trace_hash);
     std::string const again = subject.as_typed();
@@ -117,8 +119,7 @@ ExitCode report_run(const Subject& subject, const ReportCommand& command) {
     if (result.verdict == RunVerdict::fail) {
         say(failure_text(result));
         if (command.inevitable) {
-            decision =
-                find_decision(subject, result, command.futures.value_or(usual_futures), stop);
+            decision = find_decision(subject, result, command.futures, stop);
             say(reports::futures_sentence(*decision) + "\n" + decision->deciding_lines);
         }
     }
@@ -131,17 +132,26 @@ ExitCode report_run(const Subject& subject, const ReportCommand& command) {
 
 }  // namespace
 
-ExitCode report_command(const ReportCommand& command, const std::vector<std::string>& arguments) {
-    if (files::exists(files::path{command.subject} / "manifest.json") ||
-        was_merged(command.subject)) {
-        return report_campaign(command);
-    }
-    std::expected<Subject, ExitCode> const subject =
-        find_watched(command.subject, command.seed, false, arguments);
-    if (!subject) {
-        return subject.error();
-    }
-    return observe([&] { return report_run(*subject, command); });
+void add_report_command(CommandLine& line) {
+    static ReportCommand report;
+    CLI::App& command = line.add("report", "write a finding or a campaign as one HTML file", [&] {
+        const std::string& name = report.subject.name;
+        if (files::exists(files::path{name} / "manifest.json") || was_merged(name)) {
+            return report_campaign(report);
+        }
+        return observe(report.subject, line.arguments,
+                       [](const Subject& subject) { return report_run(subject, report); });
+    });
+    add_subject(command, report.subject,
+                "a bundle, the folder of a campaign, or a scenario with --seed");
+    CLI::Option* const with_curve =
+        command.add_flag("--inevitable", report.inevitable,
+                         "add the event after which the run fails, whatever follows");
+    command
+        .add_option("--seeds", report.futures, "runs of --inevitable for each event (default 40)")
+        ->check(CLI::Range(std::uint64_t{1}, std::uint64_t{1'000'000}))
+        ->needs(with_curve);
+    command.add_option("--out", report.out, "output file (default: report.html in the folder)");
 }
 
 }  // namespace brokersim

@@ -1,112 +1,67 @@
-// `run`: runs scenarios over their seeds, and writes the bundle of the first finding.
-#include "sim/command/run_command.h"
-
+// `brokersim run`: plays scenarios over their seeds, and reports the first finding of each.
+#include "files/installation.h"
 #include "files/output.h"
-#include "files/varied_path.h"
 #include "files/write_file.h"
-#include "scenarios/src/format/library.h"
+#include "reports/finding.h"
+#include "reports/results/results.h"
 #include "scenarios/src/format/properties.h"
-#include "scenarios/src/syntax/diagnostic.h"
-#include "sim/command/run_tally.h"
-#include "sim/command/seeds_ahead.h"
-#include "sim/harness/run_text.h"
-#include "sim/harness/scenario_files.h"
-#include "sim/harness/scenario_runs.h"
+#include "sim/command/command_line.h"
+#include "sim/findings/bundle.h"
+#include "sim/findings/run_text.h"
 #include "sim/planted/mutant.h"
 #include "sim/planted/mutant_build.h"
-#include "sim/process/run_program.h"
 #include "sim/process/stop_signal.h"
-#include "sim/process/wall_clock.h"
+#include "sim/runner/protocol.h"
+#include "sim/selection/expectations.h"
 
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
-#include <cstdio>
-#include <filesystem>
-#include <set>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <ranges>
 #include <span>
+#include <string>
 #include <utility>
+#include <vector>
 
 namespace brokersim {
 namespace {
 
-std::size_t pinned_among(const Scenario& scenario, std::span<const std::uint64_t> seeds) {
-    std::set<std::uint64_t> pinned;
-    for (const Regression& regression : scenario.regressions) {
-        pinned.insert(regression.seed);
-    }
-    return static_cast<std::size_t>(
-        std::ranges::count_if(seeds, [&](std::uint64_t seed) { return pinned.contains(seed); }));
-}
+struct RunCommand {
+    Selection selection;
+    RunnerOptions runner{.jobs = 1};
+    std::optional<std::uint64_t> seed;
+    std::optional<std::uint64_t> seeds;
+    bool until_fail = false;
+    bool dry_run = false;
+    bool verbose = false;
+    bool quiet = false;
+    bool counters = false;
+    std::string net = "both";
+    std::string history_path;
+    std::string out = usual_bundles;
+    bool is_alone = false;  // it selects one scenario, so the output has room for details
+};
 
-/// pinned: how many of the runs played a pinned seed.
-std::string summary_line(const Scenario& scenario, const ScenarioOutcome& outcome,
-                         std::size_t pinned, Net net) {
-    std::string text =
-        fmt::format("{:<44} {:>6} runs  {:>6} pass", scenario.name, outcome.runs, outcome.passed);
-    if (outcome.failed > 0) {
-        text += fmt::format("  {} fail", outcome.failed);
-    }
-    if (outcome.voided > 0) {
-        text += fmt::format("  {} void", outcome.voided);
-    }
-    if (outcome.inconclusive > 0) {
-        text += fmt::format("  {} inconclusive", outcome.inconclusive);
-    }
-    if (outcome.beyond > 0) {
-        text += fmt::format("  BUDGET_EXCEEDED in {}", outcome.beyond);
-    }
-    if (outcome.unavailable > 0) {
-        text += fmt::format("  unavailable after damage in {}", outcome.unavailable);
-    }
-    if (scenario.expect.kind != ExpectSpec::Kind::holds) {
-        text += fmt::format("  found as expected in {}", outcome.found);
-    }
-    for (const std::string& name : outcome.missed) {
-        text += fmt::format("  never reached: {}", name);
-    }
-    if (outcome.has_only_idle_faults) {
-        text += "  no fault took effect";
-    }
-    if (outcome.lost_legally > 0) {
-        text += fmt::format("  {} lost legally", outcome.lost_legally);
-    }
-    if (outcome.excused > 0) {
-        text += fmt::format("  its settings excuse what `holds` names in {}", outcome.excused);
-    }
-    if (outcome.never_sent > 0) {
-        text +=
-            fmt::format("  no time to send {} of {} messages", outcome.never_sent, outcome.asked);
-    }
-    if (pinned > 0 && outcome.runs > pinned) {
-        text += fmt::format("  {} of them pinned seeds", pinned);
-    }
-    std::int64_t const ms = outcome.wall_ns / 1'000'000;
-    text +=
-        // Only the judge counts acks.
-        net == Net::invariants ? "" : fmt::format("  {} acked", outcome.acked);
-    text += fmt::format("  {} ms", ms);
-    return text + (outcome.code == ExitCode::ok ? "  ok\n" : "  NOT AS EXPECTED\n");
-}
-
-/// With fewer seeds than this, the table of faults that rarely take effect would be noise.
-constexpr std::size_t seeds_for_table = 50;
-
-/// Whether a scenario is the only one that the command runs; the output then has room for tables.
-enum class Alone : std::uint8_t { no, yes };
-
+struct Seeds {
+    std::vector<std::uint64_t> all;
+    /// How many seeds were requested. The rest of `all` runs only until the expected violation
+    /// occurs.
+    std::size_t asked = 0;
+    bool is_endless = false;
+};
 /// The seeds to run for one scenario. With --until-fail and no --seeds they are practically
 /// endless, unless the file expects a violation in only a share of its seeds. A scenario that
 /// expects a violation gets at least as many seeds as its file sets.
-Seeds seeds_for(const RunCommand& command, const Scenario& scenario, Alone alone) {
+Seeds seeds_for(const RunCommand& command, const Scenario& scenario) {
     constexpr std::uint64_t long_enough = 1'000'000;
     bool const expects_share =
         scenario.expect.in_seeds_of > 0 ||
         scenario.expect.in_seeds_at_least_ppb < ExpectSpec{}.in_seeds_at_least_ppb;
     Seeds seeds;
-    seeds.is_endless =
-        command.until_fail && !command.seeds && alone == Alone::yes && !expects_share;
+    seeds.is_endless = command.until_fail && !command.seeds && command.is_alone && !expects_share;
     seeds.all = seeds_of(scenario, command.seed, seeds.is_endless ? long_enough : command.seeds);
     if (seeds.is_endless && !command.seed) {
         const std::vector<std::uint64_t>& listed = scenario.run.seed_list;
@@ -124,344 +79,429 @@ Seeds seeds_for(const RunCommand& command, const Scenario& scenario, Alone alone
     }
     return seeds;
 }
-
-/// The command line for another executable, which runs only this one scenario.
-std::vector<std::string> arguments_for(const RunCommand& command, const std::string& path) {
-    std::vector<std::string> own = {"run", path, "--out", command.out, "--quiet"};
-    if (command.json) {
-        own.emplace_back("--json");
-    }
-    if (command.until_fail) {
-        own.emplace_back("--until-fail");
-    }
-    if (command.verbose) {
-        own.emplace_back("--verbose");
-    }
-    if (command.counters) {
-        own.emplace_back("--counters");
-    }
-    if (command.net != Net::both) {
-        own.insert(own.end(), {"--net", command.net_word()});
-    }
-    if (!command.history_path.empty()) {
-        own.insert(own.end(), {"--history", command.history_path});
-    }
-    own.insert(own.end(), {"--jobs", std::to_string(command.jobs)});
-    if (command.seed) {
-        own.insert(own.end(), {"--seed", seed_text(*command.seed)});
-    }
-    if (command.seeds) {
-        own.insert(own.end(), {"--seeds", std::to_string(*command.seeds)});
-    }
-    return own;
-}
-
-/// Prints the progress of a long scenario every ten seconds.
-class Heartbeat {
+/// Plays the seeds of one scenario, and prints what they have shown.
+class ScenarioRun {
 public:
-    explicit Heartbeat(bool quiet) : quiet_{quiet} {}
-    void beat(const std::string& name, std::size_t done, std::size_t all) {
-        constexpr std::int64_t every_ns = 10 * second_ns;
-        std::int64_t const now = wall_clock_ns();
-        if (quiet_ || now < next_ns_) {
-            return;
+    ScenarioRun(const RunCommand& command, const Scenario& scenario, SeedRequest request,
+                Runner& runner)
+        : command_{command}, scenario_{scenario}, request_{std::move(request)}, runner_{runner} {
+        request_.net = command.net;
+        request_.wanted = {.checks = prints_counts(seeds_.all.size()),
+                           .details = prints_counts(seeds_.all.size()),
+                           .json_line = command.selection.json,
+                           .report = command.verbose,
+                           .text = true,
+                           .pass_text = is_single(),
+                           .history = is_single() && !command.history_path.empty()};
+    }
+
+    ExitCode play(const StopSignal& stop) {
+        runner_.in_order(
+            scenario_.name, seeds_.all.size(),
+            [&](std::uint64_t place) { return request_of(seeds_.all[place]); },
+            [&](std::uint64_t place, SeedOutcome& outcome) {
+                require_result(request_of(seeds_.all[place]), outcome);
+                return add(outcome);
+            });
+        ScenarioVerdict verdict = judge_seeds(scenario_, sums_, request_.options());
+        if (is_nondeterministic_) {
+            verdict.code = ExitCode::nondeterminism;
+        } else if (has_given_up_ && expects_violation()) {
+            verdict.code = ExitCode::finding;
         }
-        next_ns_ = now + every_ns;
-        say(fmt::format("{}: {} of {} seeds\n", name, done, all));
+        print_counters();
+        say(summary_line(verdict));
+        ExitCode code = reporting_errors([&] { return write_history(); });
+        say(has_lost_worker_ && sums_.seeds < seeds_.asked
+                ? "a seed has ended its process, so the later ones did not run\n"
+                : "");
+        print_findings(verdict.code);
+        code = is_bundle_lost_ ? ExitCode::environment : code;
+        if (stop.asked()) {
+            say("stopped after {} of {} seeds\n", sums_.seeds, seeds_.all.size());
+            return worse(sums_.failed > 0 ? verdict.code : ExitCode::ok, stop.exit_code());
+        }
+        return worse(verdict.code, code);
     }
 
 private:
-    bool quiet_;
-    std::int64_t next_ns_ = wall_clock_ns() + 10 * second_ns;
-};
-
-RunOptions options_for(const RunCommand& command, const Seeds& seeds) {
-    RunOptions options;
-    options.full_report = command.verbose || seeds.all.size() == 1;
-    options.checks.invariants = command.net != Net::history;
-    options.judge = command.net != Net::invariants;
-    return options;
-}
-
-ExitCode play_seeds(const RunCommand& command, const LoadedScenario& loaded, Alone alone,
-                    const StopSignal& stop) {
-    const Scenario& scenario = loaded.scenario;
-    Seeds const seeds = seeds_for(command, scenario, alone);
-    std::string history;
-    RunOptions options = options_for(command, seeds);
-    if (!command.history_path.empty()) {
-        options.history_json = &history;
-    }
-    Tally tally{command, loaded, options, seeds};
-    Heartbeat heartbeat{command.json || command.quiet};
-    auto const play = [&](std::uint64_t seed) {
-        return run_timed(scenario, seed, options, {.stop = &stop});
+    /// The seeds with one signature, or with one reason not to pass.
+    struct Kind {
+        std::uint64_t first = 0;
+        std::uint64_t seeds = 0;
     };
-    // The history of a run stays in the process that played it.
-    SeedsAhead ahead{seeds.all, command.history_path.empty() ? command.jobs : 1,
-                     [&](std::uint64_t seed) { return tally.condense(play(seed)); }, stop};
-    std::optional<RunResult> here;  // the latest run, if this process has played it
-    auto const next = [&](std::size_t place) -> std::optional<SeedOutcome> {
-        heartbeat.beat(scenario.name, place, seeds.all.size());
-        // Keep the previous seed's history in case this seed is interrupted: `check` cannot judge
-        // an incomplete history.
-        std::string finished = std::exchange(history, {});
-        here.reset();
-        std::optional<SeedOutcome> played = ahead.take(place);
-        if (!played && !stop.asked()) {
-            played = tally.condense(here.emplace(play(seeds.all[place])));
-        }
-        if (!stop.asked()) {
-            return played;
-        }
-        if (!finished.empty()) {
-            history = std::move(finished);
-        }
-        return std::nullopt;
-    };
-    ScenarioOutcome outcome =
-        run_seeds(scenario, seeds.all, next, options, [&](const SeedOutcome& one) {
-            return tally.add(one, [&] { return here ? std::move(*here) : play(one.result.seed); });
-        });
-    if (tally.has_missed_share()) {
-        outcome.code = ExitCode::finding;
-    }
-    bool const enough = alone == Alone::yes && !command.quiet && outcome.runs >= seeds_for_table;
-    if (enough || command.counters) {
-        tally.print_counters(outcome);
-    }
-    say(summary_line(
-        scenario, outcome,
-        command.seed ? 0 : pinned_among(scenario, std::span{seeds.all}.first(outcome.runs)),
-        command.net));
-    if (!command.history_path.empty()) {
-        if (auto const written = write_file(command.history_path, history); !written) {
-            say(fmt::format("brokersim: cannot write {}: {}\n", command.history_path,
-                            written.error()));
-            return ExitCode::environment;
-        }
-    }
-    tally.print_findings(outcome);
-    if (stop.asked()) {
-        say(fmt::format("stopped after {} of {} seeds\n", outcome.runs, seeds.all.size()));
-        return worse(outcome.failed > 0 ? outcome.code : ExitCode::ok, stop.exit_code());
-    }
-    return tally.is_bundle_lost() ? worse(outcome.code, ExitCode::environment) : outcome.code;
-}
 
-ExitCode run_one(const RunCommand& command, const LoadedScenario& loaded,
-                 const std::vector<std::string>& arguments, Alone alone) {
-    if (std::optional<ExitCode> const handed = hand_over(loaded.scenario, arguments)) {
-        return *handed;
+    [[nodiscard]] bool is_single() const { return seeds_.all.size() == 1; }
+    [[nodiscard]] bool expects_violation() const {
+        return scenario_.expect.kind == ExpectSpec::Kind::violates;
     }
-    auto const on_hang = [&](const Hang& hang) {
-        RunCommand report = command;
-        report.quiet = command.quiet || alone == Alone::no;
-        ExitCode const code = report_hang(report, loaded.path, loaded.scenario, hang);
-        say("the process could not leave that event: later seeds of this scenario did not run, and "
-            "the summary counts no earlier seed\n");
-        return code;
-    };
-    StopSignal const stop;
-    ExitCode const code =
-        supervise([&] { return play_seeds(command, loaded, alone, stop); }, on_hang);
-    return stop.asked() ? worse(code, stop.exit_code()) : code;
-}
+    [[nodiscard]] bool shows_findings() const {
+        return !command_.selection.json && !command_.quiet &&
+               (command_.is_alone || scenario_.plant.empty());
+    }
+    /// With fewer seeds, the list of faults that rarely take effect would be noise.
+    [[nodiscard]] bool has_table(std::uint64_t seeds) const {
+        return command_.is_alone && !command_.quiet && seeds >= 50;
+    }
+    [[nodiscard]] bool prints_counts(std::uint64_t seeds) const {
+        return command_.counters || (command_.selection.json && has_table(seeds));
+    }
+    [[nodiscard]] SeedRequest request_of(std::uint64_t seed) const {
+        SeedRequest request = request_;
+        request.seed = seed;
+        return request;
+    }
 
-/// Reads all selected scenarios before the first one runs, so that a mistake in the last file is
-/// reported at once. Prints the reason if the result is not ok.
-ExitCode load_all(const RunCommand& command, std::vector<LoadedScenario>& scenarios) {
-    std::vector<std::string> wanted = command.scenarios;
-    if (wanted.empty()) {
-        wanted.push_back(library_folder());
-    }
-    ExitCode code = ExitCode::ok;
-    for (const std::string& name : wanted) {
-        FoundScenarios const found = find_scenario(name, library_roots());
-        if (found.paths.empty()) {
-            say(fmt::format("brokersim: {}\n",
-                            found.error.empty() ? name + ": no scenario found" : found.error));
-            return std::filesystem::is_directory(name) ? ExitCode::nothing_ran : ExitCode::scenario;
+    /// Returns whether the scenario needs another seed.
+    bool add(SeedOutcome& outcome) {
+        const reports::SeedResult& result = outcome.result;
+        if (command_.selection.json) {
+            print_json_line(outcome.json_line);
         }
-        for (const std::string& file : found.paths) {
-            for (const std::string& child : with_children(file)) {
-                std::string const path = with_path_option(child, plant_mark, command.plant);
-                std::optional<Scenario> scenario = load_scenario(path, command.json);
-                if (!scenario) {
-                    code = ExitCode::scenario;
-                } else if (has_tags(*scenario, command.tags)) {
-                    scenarios.push_back(LoadedScenario{path, std::move(*scenario)});
-                }
+        bool const tells_verdict =
+            is_single() && result.expected && !expects_violation() && shows_findings();
+        say(tells_verdict && !command_.verbose ? outcome.text : outcome.report);
+        sums_.add(result);
+        reports::add_checks(probes_, outcome.details.probes);
+        beyond_budget_ += outcome.is_beyond_budget ? 1U : 0U;
+        unavailable_ += outcome.is_unavailable ? 1U : 0U;
+        is_nondeterministic_ |= std::ranges::contains(result.violated, nondeterminism);
+        has_lost_worker_ = outcome.end.has_value();
+        history_ = std::exchange(outcome.history, {});
+        if (!result.expected) {
+            std::string const reason =
+                result.verdict + (result.summary.empty() ? "" : ": " + result.summary);
+            ++kinds_
+                  .try_emplace(result.signature.empty() ? reason : result.signature,
+                               Kind{result.seed})
+                  .first->second.seeds;
+            // A violation tells more than an earlier run without one.
+            if (!first_unexpected_ || (!result.violated.empty() && other_rules_.empty())) {
+                first_unexpected_ = outcome;
+            }
+            if (!result.violated.empty()) {
+                ++other_rules_[result.violated.front()];
+            }
+            has_given_up_ = command_.until_fail && is_one_too_many(result);
+        } else if (expects_violation() && !first_found_) {
+            first_found_ = outcome;
+        }
+        std::uint64_t const needed =
+            expects_violation() ? findings_needed(scenario_.expect, sums_.seeds) : 1;
+        bool const has_enough = sums_.seeds >= seeds_.asked && sums_.expected >= needed;
+        return !has_enough && !has_given_up_ && !has_lost_worker_ && !is_output_lost();
+    }
+
+    /// Whether this unexpected run is one more than the scenario tolerates.
+    [[nodiscard]] bool is_one_too_many(const reports::SeedResult& result) const {
+        const ExpectSpec& expect = scenario_.expect;
+        std::uint64_t const unexpected = sums_.seeds - sums_.expected;
+        if (expect.kind == ExpectSpec::Kind::holds) {
+            return result.verdict == "fail" ||
+                   reports::prove_too_little(unexpected,
+                                             seeds_.is_endless ? sums_.seeds : seeds_.asked);
+        }
+        std::uint64_t const runs =
+            seeds_.asked < expect.in_seeds_of ? seeds_.all.size() : seeds_.asked;
+        return !expects_violation() || unexpected + findings_needed(expect, seeds_.asked) > runs;
+    }
+
+    /// Without --counters, the text names only the kinds of fault that hardly ever took effect.
+    void print_counters() const {
+        if (command_.selection.json && prints_counts(sums_.seeds)) {
+            print_json_line(fault_line(scenario_.name, sums_.seeds, sums_.faults));
+            print_json_line(check_line(scenario_.name, sums_.seeds, sums_.checks));
+            print_json_line(probe_line(scenario_.name, sums_.seeds, probes_));
+        } else if (command_.counters) {
+            say(sums_.faults.empty() ? "" : fault_table(sums_.faults, sums_.seeds));
+            say(reports::check_table(sums_.checks));
+            say(reports::check_table(probes_, "probes", "not reached"));
+        } else if (has_table(sums_.seeds)) {
+            for (const auto& [kind, sums] : sums_.faults) {
+                std::string const weak = reports::weakness_of(kind, sums);
+                say(weak.empty() ? "" : weak + "\n");
             }
         }
     }
-    if (code == ExitCode::ok && scenarios.empty()) {
-        say(fmt::format("brokersim: no selected scenario has the tag {}\n",
-                        fmt::join(command.tags, " and ")));
-        return ExitCode::nothing_ran;
-    }
-    if (code == ExitCode::ok && command.seeds == std::uint64_t{0}) {
-        say("brokersim: zero seeds: nothing to run\n");
-        return ExitCode::nothing_ran;
-    }
-    return code;
-}
 
-/// Builds the planted bugs of all scenarios in one call, which is faster than one by one.
-void build_planted(const std::vector<LoadedScenario>& scenarios) {
-    std::vector<std::string> planted;
-    for (const LoadedScenario& one : scenarios) {
-        if (!one.scenario.plant.empty()) {
-            planted.push_back(mutant_name(one.scenario.plant));
+    [[nodiscard]] std::string summary_line(const ScenarioVerdict& verdict) const {
+        std::string text =
+            fmt::format("{:<44} {:>6} runs  {:>6} pass", scenario_.name, sums_.seeds, sums_.passed);
+        auto const count = [&](std::uint64_t number, const std::string& words) {
+            text += number == 0 ? "" : "  " + fmt::format(fmt::runtime(words), number);
+        };
+        count(sums_.failed, "{} fail");
+        count(sums_.voided, "{} void");
+        count(sums_.inconclusive, "{} inconclusive");
+        count(beyond_budget_, "BUDGET_EXCEEDED in {}");
+        count(unavailable_, "unavailable after damage in {}");
+        if (scenario_.expect.kind != ExpectSpec::Kind::holds) {
+            text += fmt::format("  found as expected in {}", sums_.expected);
+        }
+        for (const std::string& name : verdict.missed) {
+            text += "  never reached: " + name;
+        }
+        text += verdict.has_only_idle_faults ? "  no fault took effect" : "";
+        count(sums_.lost_legally, "{} lost legally");
+        count(sums_.excused, "its settings excuse what `holds` names in {}");
+        count(sums_.never_sent, fmt::format("no time to send {{}} of {} messages", sums_.asked));
+        auto const pinned = static_cast<std::uint64_t>(std::ranges::count_if(
+            std::span{seeds_.all}.first(sums_.seeds), [&](std::uint64_t seed) {
+                return !command_.seed &&
+                       std::ranges::contains(scenario_.regressions, seed, &Regression::seed);
+            }));
+        count(pinned < sums_.seeds ? pinned : 0, "{} of them pinned seeds");
+        text += request_.options().judge ? fmt::format("  {} acked", sums_.acked)
+                                         : "";  // only it counts acks
+        return fmt::format("{}  {} ms  {}\n", text, sums_.wall_ns / 1'000'000,
+                           verdict.code == ExitCode::ok ? "ok" : "NOT AS EXPECTED");
+    }
+
+    /// Writes the history of the last run that has ended; of several seeds, by playing it again.
+    ExitCode write_history() {
+        if (command_.history_path.empty() || sums_.seeds == 0) {
+            return ExitCode::ok;
+        }
+        if (has_lost_worker_) {
+            warn("--history: a run that hangs or crashes leaves none");
+            return ExitCode::ok;
+        }
+        if (!is_single()) {
+            SeedRequest request = request_of(seeds_.all[sums_.seeds - 1]);
+            request.wanted = {.history = true};
+            SeedOutcome again = runner_.play(request);
+            require_result(request, again);
+            history_ = std::move(again.history);
+        }
+        require_written(write_file(command_.history_path, history_), command_.history_path);
+        return ExitCode::ok;
+    }
+
+    /// The text of a finding. bundles: where to write its bundle; empty: nowhere.
+    std::string report(const SeedOutcome& first, const std::string& bundles) {
+        SeedOutcome const outcome = runner_.report(request_of(first.result.seed), first,
+                                                   command_.net == "both" ? bundles : "");
+        if (!outcome.bundle_error.empty()) {
+            warn("no bundle was written: {}", outcome.bundle_error);
+            is_bundle_lost_ = true;
+        }
+        return outcome.text;
+    }
+
+    /// The first seed of each kind; nothing for a single seed, whose own report follows.
+    [[nodiscard]] std::string kinds_text() const {
+        constexpr std::size_t lines_max = 20;
+        std::uint64_t const unexpected = sums_.seeds - sums_.expected;
+        std::string text =
+            fmt::format("{} seeds were not as expected; the first of each kind:\n", unexpected);
+        for (const auto& [name, kind] : kinds_ | std::views::take(lines_max)) {
+            text += fmt::format("  {}  {:>5}  {}\n", seed_text(kind.first), kind.seeds, name);
+        }
+        text += kinds_.size() > lines_max
+                    ? fmt::format("  and {} more kinds\n", kinds_.size() - lines_max)
+                    : "";
+        return unexpected < 2 ? "" : text;
+    }
+
+    /// Prints the first finding, or which expected finding did not occur.
+    void print_findings(ExitCode code) {
+        if (!expects_violation()) {
+            say(code != ExitCode::ok && first_unexpected_
+                    ? kinds_text() + report(*first_unexpected_, command_.out)
+                    : "");
+            return;
+        }
+        std::string found;
+        if (first_found_ && (is_single() || shows_findings())) {
+            found = report(*first_found_,
+                           is_single() || command_.out != usual_bundles ? command_.out : "");
+        }
+        found = shows_findings() ? found : "";
+        if (code == ExitCode::ok ||
+            code == ExitCode::inconclusive) {  // the summary names missed probes
+            say(found.empty() || code != ExitCode::ok
+                    ? ""
+                    : "found, as this scenario expects:\n" + found);
+            return;
+        }
+        std::size_t const own_seeds = seeds_of(scenario_, std::nullopt, std::nullopt).size();
+        bool const is_cut_short = has_given_up_ && !seeds_.is_endless && sums_.seeds < seeds_.asked;
+        std::uint64_t const planned = is_cut_short ? seeds_.asked : sums_.seeds;
+        const std::string& property = scenario_.expect.violates;
+        say("expected to find {} in {} of {} runs; found in {}{}\n",
+            scenario_.plant.empty() ? property : fmt::format("{} ({})", scenario_.plant, property),
+            findings_needed(scenario_.expect, planned), planned, sums_.expected,
+            is_cut_short ? fmt::format(" of the first {}", sums_.seeds) : "");
+        if (sums_.expected > 0) {
+            say("`expect.in_seeds.at_least` sets that share; by default every seed must find it\n");
+        } else if (sums_.seeds < own_seeds) {
+            say("its file asks for {} seeds\n", own_seeds);
+        }
+        for (const auto& [id, runs] : other_rules_) {
+            say("{} of them violated {} first; `{} scenario doc {}` lists its properties\n", runs,
+                id, program_call(), id);
+        }
+        if (!other_rules_.empty()) {
+            std::string const other = report(*first_unexpected_, command_.out);
+            say(shows_findings() ? "the first of these:\n" + other : "");
+        } else if (!found.empty()) {
+            say("the first run that found it:\n" + found);
         }
     }
-    build_mutants(std::move(planted));
-}
 
-/// Whether the results can be written where they are wanted, as far as that can be known before the
-/// first run.
-bool can_write(const RunCommand& command) {
-    auto const is_usable = [](const std::string& path,
-                              const std::expected<void, std::string>& usable) {
-        if (!usable) {
-            say(fmt::format("brokersim: cannot write {}: {}\n", path, usable.error()));
-        }
-        return usable.has_value();
-    };
-    // The default folder is not checked, because only a finding needs it.
-    return (command.history_path.empty() ||
-            is_usable(command.history_path, check_writable(command.history_path))) &&
-           (!command.names_folder() || is_usable(command.out, check_folder(command.out)));
-}
+    const RunCommand& command_;
+    const Scenario& scenario_;
+    SeedRequest request_;
+    Runner& runner_;
+    Seeds const seeds_ = seeds_for(command_, scenario_);
+    reports::ChunkResult sums_;
+    reports::CheckCounts probes_;
+    std::uint64_t beyond_budget_ = 0;
+    std::uint64_t unavailable_ = 0;
+    std::map<std::string, Kind> kinds_;                 // of the unexpected seeds
+    std::map<std::string, std::uint64_t> other_rules_;  // unexpected failures, by their first rule
+    std::optional<SeedOutcome> first_unexpected_;
+    std::optional<SeedOutcome> first_found_;
+    std::string history_;
+    bool is_nondeterministic_ = false;
+    bool has_given_up_ = false;  // by --until-fail
+    bool has_lost_worker_ = false;
+    bool is_bundle_lost_ = false;
+};
 
-/// Whether a scenario plants a bug that is not built, and cannot be.
-bool is_out_of_reach(const Scenario& scenario) {
-    std::string const wanted = scenario.plant.empty() ? "" : mutant_name(scenario.plant);
-    return !wanted.empty() && wanted != planted_mutant() && current_mutant(wanted).empty() &&
-           !can_build_mutants();
-}
-
-void say_skipped(std::size_t skipped) {
-    if (skipped > 0) {
-        say(fmt::format("{} scenarios skipped: their planted bugs are not built here\n", skipped));
+/// Prints how many seeds the scenario would play. Returns unsupported if its planted bug is not
+/// built, and cannot be.
+ExitCode show_seeds(const RunCommand& command, const LoadedScenario& loaded) {
+    const Scenario& scenario = loaded.scenario;
+    if (std::string const bug = mutant_name(scenario.plant);
+        !bug.empty() && bug != planted_mutant() && !can_build_mutants() &&
+        current_mutant(bug).empty()) {
+        return ExitCode::unsupported;
     }
-}
-
-/// Prints which scenarios would run, with how many seeds.
-ExitCode show_runs(const RunCommand& command, const std::vector<LoadedScenario>& scenarios,
-                   Alone alone) {
-    std::size_t skipped = 0;
-    for (const auto& [path, scenario] : scenarios) {
-        if (is_out_of_reach(scenario)) {
-            ++skipped;
-            continue;
-        }
-        Seeds const seeds = seeds_for(command, scenario, alone);
+    Seeds const seeds = seeds_for(command, scenario);
+    if (command.selection.json) {
+        print_json_line(fmt::format(
+            R"({{"v":1,"type":"planned","scenario":{},"seeds":{},"seeds_max":{},"path":{}}})",
+            json_quoted(scenario.name), seeds.asked, seeds.all.size(), json_quoted(loaded.path)));
+    } else {
         std::string const more =
-            seeds.all.size() == seeds.asked
-                ? ""
-                : fmt::format("  (up to {} if these do not find the bug)", seeds.all.size());
-        (command.json ? print_json_line : print_line)(
-            command.json
-                ? fmt::format(R"({{"v":1,"type":"planned","scenario":{},"seeds":{},"seeds_max":{},)"
-                              R"("path":{}}})",
-                              json_quoted(scenario.name), seeds.asked, seeds.all.size(),
-                              json_quoted(path))
-                : fmt::format("{:<44} {:>7} seeds  {}{}", scenario.name, seeds.asked, path, more));
+            fmt::format("  (up to {} if these do not find the bug)", seeds.all.size());
+        print_line(fmt::format("{:<44} {:>7} seeds  {}{}", scenario.name, seeds.asked, loaded.path,
+                               seeds.all.size() == seeds.asked ? "" : more));
     }
-    say_skipped(skipped);
-    return skipped == scenarios.size() ? ExitCode::unsupported : ExitCode::ok;
+    return ExitCode::ok;
 }
 
-}  // namespace
-
-std::optional<std::uint64_t> parse_seed(const std::string& text) {
-    constexpr std::size_t commit_digits = 40;
-    std::uint64_t value = 0;
-    const char* begin = text.data();
-    const char* end = begin + text.size();
-    int base = 10;
-    if (text.starts_with("0x") || text.starts_with("0X")) {
-        begin += 2;
-        base = 16;
-    } else if (text.size() == commit_digits &&
-               text.find_first_not_of("0123456789abcdefABCDEF") == std::string::npos) {
-        end = begin + 16;
-        base = 16;
-    }
-    auto const [at, error] = std::from_chars(begin, end, value, base);
-    if (error != std::errc{} || at != end || begin == end) {
-        return std::nullopt;
-    }
-    return value;
-}
-
-ExitCode report_hang(RunCommand command, const std::string& path, const Scenario& scenario,
-                     const Hang& hang) {
-    command.seed = hang.seed;
-    command.seeds.reset();
-    LoadedScenario const loaded{path, scenario};
-    Seeds const seeds{{hang.seed}, 1};
-    RunOptions const options = options_for(command, seeds);
-    Tally tally{command, loaded, options, seeds};
-    auto const whole = [&] { return hung_run(scenario, hang); };
-    ScenarioOutcome const outcome = run_seeds(
-        scenario, seeds.all, [&](std::size_t) { return tally.condense(whole()); }, options,
-        [&](const SeedOutcome& one) { return tally.add(one, whole); });
-    if (command.counters) {
-        tally.print_counters(outcome);
-    }
-    say(summary_line(scenario, outcome, 0, command.net));
-    if (!command.history_path.empty()) {
-        say("brokersim: --history: a run that hangs leaves none\n");
-    }
-    tally.print_findings(outcome);
-    return tally.is_bundle_lost() ? worse(outcome.code, ExitCode::environment) : outcome.code;
-}
-
-ExitCode run_command(const RunCommand& command, const std::vector<std::string>& arguments) {
+ExitCode run_command(RunCommand& command) {
+    // All files are read before the first run, so that a mistake in the last one shows at once.
     std::vector<LoadedScenario> scenarios;
-    if (ExitCode const loaded = load_all(command, scenarios); loaded != ExitCode::ok) {
-        return loaded;
+    std::vector<std::string> bugs;
+    for_each_selected(command.selection, [&](LoadedScenario one) {
+        bugs.push_back(one.patch.empty() && !command.dry_run ? mutant_name(one.scenario.plant)
+                                                             : "");
+        scenarios.push_back(std::move(one));
+    });
+    if (command.seeds == 0U) {
+        fail_with(ExitCode::nothing_ran, "zero seeds: nothing to run");
     }
-    if (!can_write(command)) {
-        return ExitCode::environment;
+    if (!command.history_path.empty()) {
+        require_written(check_writable(command.history_path), command.history_path);
     }
-    Alone const alone = scenarios.size() == 1 ? Alone::yes : Alone::no;
-    if (command.dry_run) {
-        return show_runs(command, scenarios, alone);
+    if (command.out != usual_bundles) {  // only a finding needs the usual one
+        require_written(check_folder(command.out), command.out);
     }
-    build_planted(scenarios);
+    command.is_alone = scenarios.size() == 1;
+    build_mutants(bugs);  // in one call, which is faster than one by one
+
+    StopSignal const stop;
+    Runner runner{command.runner, &stop};
+    for (const LoadedScenario& one : scenarios) {
+        runner.load(one.path);
+    }
+    auto const play = [&](const LoadedScenario& one) {
+        std::optional<SeedRequest> request = request_for(one);
+        return request ? ScenarioRun{command, one.scenario, *request, runner}.play(stop)
+                       : ExitCode::unsupported;
+    };
     ExitCode code = ExitCode::ok;
     std::vector<std::string> unexpected;
     std::size_t played = 0;
     std::size_t skipped = 0;
     for (const LoadedScenario& one : scenarios) {
-        ExitCode const ended =
-            run_one(command, one,
-                    alone == Alone::yes ? arguments : arguments_for(command, one.path), alone);
-        if (ended == ExitCode::unsupported && alone == Alone::no) {
+        ExitCode const ended = command.dry_run ? show_seeds(command, one)
+                                               : reporting_errors([&] { return play(one); });
+        if (ended == ExitCode::unsupported) {
             ++skipped;
             continue;
         }
         ++played;
-        bool const stopped = ended == ExitCode::interrupted || ended == ExitCode::terminated;
         if (ended != ExitCode::ok) {
-            unexpected.push_back(stopped ? one.path + " (stopped)" : one.path);
+            unexpected.push_back(
+                fmt::format("  {}{}\n", one.path, stop.asked() ? " (stopped)" : ""));
         }
-        code = worse(code, ended);
-        if (stopped || (command.until_fail && ended != ExitCode::ok)) {
+        code = worse(code, stop.asked() ? worse(ended, stop.exit_code()) : ended);
+        if (stop.asked() || (command.until_fail && ended != ExitCode::ok)) {
             break;
         }
     }
-    if (alone == Alone::no) {
-        say(fmt::format("{} scenarios, {} not as expected\n", played, unexpected.size()));
-        for (const std::string& path : unexpected) {
-            say("  " + path + "\n");
-        }
+    if (!command.is_alone && !command.dry_run) {
+        say("{} scenarios, {} not as expected\n{}", played, unexpected.size(),
+            fmt::join(unexpected, ""));
     }
-    say_skipped(skipped);
-    return skipped == scenarios.size() ? ExitCode::unsupported : code;
+    if (skipped > 0 && (!command.is_alone || command.dry_run)) {
+        say("{} scenarios skipped: their planted bugs are not built here\n", skipped);
+    }
+    code = runner.dismiss() ? code : worse(code, ExitCode::internal);
+    return played == 0 ? ExitCode::unsupported : code;
+}
+
+}  // namespace
+
+void add_run_command(CommandLine& line) {
+    static RunCommand run;
+    CLI::App& command = line.add(
+        "run", "run and judge scenarios; prints verdicts and how to reproduce a failure", [&] {
+            // --seed without --seeds runs only that seed, whatever BROKERSIM_SEEDS says.
+            if (line.is_given("--seed") && !line.is_given("--seeds")) {
+                run.seeds.reset();
+            }
+            if ((run.quiet || run.selection.json) && run.runner.progress == "auto") {
+                run.runner.progress = "none";
+            }
+            return run_command(run);
+        });
+    command.add_option("scenario", run.selection.names,
+                       "files, folders or names (default: the library)");
+    add_seed(command, run.seed,
+             "the seed; with --seeds N, all N derive from it, and other values share none");
+    add_count(command, "--seeds", run.seeds, 1'000'000'000,
+              "number of seeds (default: the scenario's); pinned seeds count, and come first; a "
+              "scenario whose planted bug they miss goes on to its own number");
+    add_plant(command, run.selection);
+    add_runner_options(command, run.runner, run.runner);
+    add_tags(command, run.selection.tags);
+    command.add_flag("--until-fail", run.until_fail,
+                     "stop at the first seed after which the scenario is not as expected; a single "
+                     "scenario without --seeds runs until then");
+    command.add_flag("--dry-run", run.dry_run, "only print what would run");
+    command.add_flag("--json", run.selection.json, "one JSON object per line on stdout");
+    command.add_flag("-v,--verbose", run.verbose, "the full report of every run");
+    command.add_flag("--counters", run.counters,
+                     "tables: how often each fault took effect, each check was made and each "
+                     "probe was reached");
+    command.add_flag("-q,--quiet", run.quiet,
+                     "one line per scenario; details only where a result is not as expected");
+    command
+        .add_option(
+            "--net", run.net,
+            "which checks judge a run: invariants, the clients' history, or both (one alone "
+            "shows that it finds a bug by itself)")
+        ->check(CLI::IsMember({"both", "history", "invariants"}));
+    command.add_option("--history", run.history_path,
+                       "write the history of the last run to this file");
+    add_folder(command, "--out", run.out,
+               "folder for the bundle of the first finding (default: runs/last)");
+    take_from_environment(command);
 }
 
 }  // namespace brokersim

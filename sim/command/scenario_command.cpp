@@ -1,69 +1,36 @@
 // The subcommands of `scenario`, which inspect, check and write scenario files.
-#include "sim/command/scenario_command.h"
-
-#include "files/escape.h"
 #include "files/installation.h"
-#include "files/json_text.h"
 #include "files/output.h"
 #include "files/suggest.h"
 #include "files/text_input.h"
 #include "files/write_file.h"
-#include "scenarios/parser.h"
-#include "scenarios/src/doc/schema.h"
+#include "reports/results/stored_members.h"
 #include "scenarios/src/format/knobs.h"
 #include "scenarios/src/format/layout.h"
 #include "scenarios/src/format/library.h"
 #include "scenarios/src/load/origin.h"
 #include "scenarios/src/load/template.h"
-#include "sim/harness/preview.h"
-#include "sim/harness/scenario_files.h"
-#include "sim/harness/scenario_runs.h"
+#include "sim/command/command_line.h"
+#include "sim/command/commands.h"
+#include "sim/selection/scenarios.h"
 
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cstdio>
+#include <cstdint>
+#include <expected>
 #include <filesystem>
 #include <map>
 #include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
 
 namespace brokersim {
 namespace {
 
 namespace fs = std::filesystem;
-
-/// The files that `names` select. If there are none, prints why and sets the exit code.
-std::optional<std::vector<std::string>> find_all(const std::vector<std::string>& names,
-                                                 ExitCode& code) {
-    std::vector<std::string> paths;
-    for (const std::string& name : names) {
-        const FoundScenarios found = find_scenario(name, library_roots());
-        if (found.paths.empty()) {
-            say(fmt::format("brokersim: {}\n",
-                            found.error.empty() ? name + ": no scenario found" : found.error));
-            std::error_code ignored;
-            code = fs::is_directory(name, ignored) ? ExitCode::nothing_ran : ExitCode::scenario;
-            return std::nullopt;
-        }
-        paths.insert(paths.end(), found.paths.begin(), found.paths.end());
-    }
-    return paths;
-}
-
-/// The one file that `name` selects; prints an error if it selects none or several.
-std::optional<std::string> find_one(const std::string& name) {
-    ExitCode ignored = ExitCode::ok;
-    std::optional<std::vector<std::string>> const paths = find_all({name}, ignored);
-    if (paths && paths->size() != 1) {
-        say(fmt::format("brokersim: {}: name one scenario\n", name));
-    }
-    return paths && paths->size() == 1 ? std::optional{paths->front()} : std::nullopt;
-}
-
-/// Prints why a scenario file could not be written.
-void say_unwritten(const std::string& path, const std::string& why) {
-    say(fmt::format("brokersim: cannot write {}: {}; it was not changed\n", path, why));
-}
 
 /// A GitHub workflow command, which shows the message beside the line.
 std::string github_line(const Diagnostic& d) {
@@ -87,18 +54,15 @@ std::vector<Diagnostic> read_all(const std::vector<std::string>& paths, ExitCode
     return all;
 }
 
-/// Writes an edited text back in the encoding that its file had. Returns false and prints the
-/// reason if that fails.
-bool write_back(const std::string& path, const Text& edited) {
-    if (edited.form.compressed) {
-        say_unwritten(path, "it is compressed");
-        return false;
-    }
-    auto const written = write_file(path, encode(edited.text, edited.form));
+/// Writes an edited text back in the encoding that its file had.
+void write_back(const std::string& path, const Text& edited) {
+    auto const written = edited.form.compressed
+                             ? std::unexpected<std::string>{"it is compressed"}
+                             : write_file(path, encode(edited.text, edited.form));
     if (!written) {
-        say_unwritten(path, written.error());
+        fail_with(ExitCode::environment, "cannot write {}: {}; it was not changed", path,
+                  written.error());
     }
-    return written.has_value();
 }
 
 /// Whether a suggested spelling is too uncertain for --fix, being more than one edit away. Two
@@ -142,9 +106,8 @@ void erase_member(std::string& text, std::size_t begin) {
     }
 }
 
-/// Applies the replacements to the files. Returns a line for each; nothing if a file cannot be
-/// written.
-std::optional<std::vector<std::string>> make_edits(std::vector<Diagnostic> diagnostics) {
+/// Applies the replacements to the files. Returns a line for each.
+std::vector<std::string> make_edits(std::vector<Diagnostic> diagnostics) {
     sort_diagnostics(diagnostics);
     std::map<std::string, Text> texts;
     std::vector<std::string> made;
@@ -183,104 +146,59 @@ std::optional<std::vector<std::string>> make_edits(std::vector<Diagnostic> diagn
         text.replace(begin, end - begin, one->replacement);
     }
     for (const auto& [path, text] : texts) {
-        if (!write_back(path, text)) {
-            return std::nullopt;
-        }
+        write_back(path, text);
     }
     std::reverse(made.begin(), made.end());
     return made;
 }
 
-}  // namespace
-
-ExitCode check_scenarios(const std::vector<std::string>& names, CheckOutput output, bool fix) {
+/// fix: first corrects the mistakes that have one clear correction. ci: "github", or empty.
+ExitCode check_scenarios(const std::vector<std::string>& paths, bool fix, bool json,
+                         const std::string& ci) {
     ExitCode code = ExitCode::ok;
-    std::optional<std::vector<std::string>> const paths = find_all(names, code);
-    if (!paths) {
-        return code;
-    }
     // --fix makes several passes, because one mistake may hide others.
     constexpr int rounds_max = 10;
     for (int round = 0; fix && round < rounds_max; ++round) {
-        std::optional<std::vector<std::string>> const edits = make_edits(read_all(*paths, code));
-        if (!edits) {
-            return ExitCode::environment;
-        }
-        if (edits->empty()) {
+        std::vector<std::string> const edits = make_edits(read_all(paths, code));
+        if (edits.empty()) {
             break;
         }
-        say(fmt::format("{}{} {} applied\n", fmt::join(*edits, ""), edits->size(),
-                        edits->size() == 1 ? "edit" : "edits"));
+        say("{}{} {} applied\n", fmt::join(edits, ""), edits.size(),
+            edits.size() == 1 ? "edit" : "edits");
     }
-    std::vector<Diagnostic> const all = read_all(*paths, code);
-    switch (output) {
-        case CheckOutput::json:
-            print_json(render_json(all));
-            break;
-        case CheckOutput::github:
-            for (const Diagnostic& d : all) {
-                print_bytes(github_line(d));
-            }
-            break;
-        case CheckOutput::text:
-            if (!all.empty()) {
-                say(render_text(all, paths->size()));
-                say(fmt::format("`{} scenario doc {}` explains it\n", program_call(),
-                                all.front().code));
-            }
-            break;
+    std::vector<Diagnostic> const all = read_all(paths, code);
+    if (json) {
+        print_json(render_json(all));
+    } else if (!ci.empty()) {
+        std::ranges::for_each(all, print_bytes, github_line);
+    } else if (!all.empty()) {
+        say(render_text(all, paths.size()));
+        say("`{} scenario doc {}` explains it\n", program_call(), all.front().code);
     }
     if (code == ExitCode::ok) {
-        say(fmt::format("{} {} checked\n", paths->size(),
-                        paths->size() == 1 ? "scenario" : "scenarios"));
+        say("{} {} checked\n", paths.size(), paths.size() == 1 ? "scenario" : "scenarios");
     }
     return code;
 }
 
-ExitCode list_scenarios_command(const ListScenarios& command) {
-    ExitCode code = ExitCode::ok;
-    std::optional<std::vector<std::string>> const found =
-        find_all(command.names.empty() ? library_roots() : command.names, code);
-    if (!found) {
-        return code;
-    }
-    std::size_t listed = 0;
-    for (const std::string& path : *found) {
-        for (const std::string& child : with_children(path)) {
-            std::optional<Scenario> const scenario = load_scenario(child, command.json);
-            if (!scenario) {
-                code = ExitCode::scenario;
-                continue;
-            }
-            if (!has_tags(*scenario, command.tags)) {
-                continue;
-            }
-            ++listed;
-            if (command.json) {
-                std::string tags;
-                for (const std::string& tag : scenario->tags) {
-                    tags += (tags.empty() ? "" : ",") + json_quoted(tag);
-                }
-                print_json_line(fmt::format(
-                    R"({{"v":1,"name":{},"path":{},"hash":"{:016x}","tags":[{}],"why":{}}})",
-                    json_quoted(scenario->name), json_quoted(child), scenario->hash, tags,
-                    json_quoted(scenario->why)));
-            } else {
-                print_line(fmt::format("{:<44} {:016x}  [{}]\n    {}", scenario->name,
-                                       scenario->hash, fmt::join(scenario->tags, " "),
-                                       scenario->why));
-            }
+ExitCode list_selected(Selection selection) {
+    selection.names = selection.names.empty() ? library_roots() : selection.names;
+    for_each_selected(selection, [&](const LoadedScenario& one) {
+        const Scenario& scenario = one.scenario;
+        if (selection.json) {
+            print_json_line(reports::json_text({{"v", 1},
+                                                {"name", scenario.name},
+                                                {"path", one.path},
+                                                {"hash", reports::hash_text(scenario.hash)},
+                                                {"tags", scenario.tags},
+                                                {"why", scenario.why}}));
+        } else {
+            print_line(fmt::format("{:<44} {:016x}  [{}]\n    {}", scenario.name, scenario.hash,
+                                   fmt::join(scenario.tags, " "), scenario.why));
         }
-    }
-    if (listed == 0 && code == ExitCode::ok) {
-        say(fmt::format("brokersim: no selected scenario has the tag {}\n",
-                        fmt::join(command.tags, " and ")));
-        return ExitCode::nothing_ran;
-    }
-    return code;
+    });
+    return ExitCode::ok;
 }
-
-namespace {
 
 ExitCode print_diff(const std::vector<OriginRow>& own, const std::vector<OriginRow>& other,
                     bool json) {
@@ -308,53 +226,47 @@ ExitCode print_diff(const std::vector<OriginRow>& own, const std::vector<OriginR
     return ExitCode::ok;
 }
 
-void print_rows(const std::vector<OriginRow>& rows, bool origin, bool json) {
-    for (const OriginRow& row : rows) {
-        if (json) {
+struct ShowScenario {
+    std::string name;
+    bool resolved = false;              // with every default filled in; else as written
+    bool origin = false;                // one line per value, with the file and line that set it
+    std::string diff;                   // another scenario to compare with; empty: none
+    std::optional<std::uint64_t> seed;  // print only the values that this seed draws
+    bool json = false;
+};
+
+ExitCode show_scenario(const ShowScenario& command) {
+    std::string const path = scenario_file(command.name);
+    Scenario const scenario = require_scenario(path, command.json);
+    if (!command.diff.empty()) {
+        std::string const other = scenario_file(command.diff);
+        return print_diff(origins_of(path, scenario),
+                          origins_of(other, require_scenario(other, command.json)), command.json);
+    }
+    if (command.seed) {
+        std::ranges::for_each(drawn_run(scenario, *command.seed).values, print_line);
+    } else if (command.json) {
+        for (const OriginRow& row : origins_of(path, scenario)) {
             print_json_line(fmt::format(R"({{"v":1,"pointer":{},"value":{},"origin":{}}})",
                                         json_quoted(row.pointer), row.value,
                                         json_quoted(row.origin)));
-        } else if (origin) {
+        }
+    } else if (command.origin) {
+        for (const OriginRow& row : origins_of(path, scenario)) {
             print_line(fmt::format("{:<44} {:<40} {}", row.pointer, row.value, row.origin));
         }
-    }
-}
-
-}  // namespace
-
-ExitCode show_scenario(const ShowScenario& command) {
-    std::optional<std::string> const path = find_one(command.name);
-    if (!path) {
-        return ExitCode::scenario;
-    }
-    std::optional<Scenario> const scenario = load_scenario(*path, command.json);
-    if (!scenario) {
-        return ExitCode::scenario;
-    }
-    if (!command.diff.empty()) {
-        std::optional<std::string> const second = find_one(command.diff);
-        std::optional<Scenario> const other =
-            second ? load_scenario(*second, command.json) : std::nullopt;
-        return other ? print_diff(origins_of(*path, *scenario), origins_of(*second, *other),
-                                  command.json)
-                     : ExitCode::scenario;
-    }
-    if (command.seed) {
-        std::ranges::for_each(drawn_run(*scenario, *command.seed).values, print_line);
-    } else if (command.origin || command.json) {
-        print_rows(origins_of(*path, *scenario), command.origin, command.json);
     } else if (command.resolved) {
-        print_json(resolved_text(*scenario));
-    } else if (auto const read = read_text(split_child(*path).path)) {
-        print_text(read->text);
+        print_json(resolved_text(scenario));
     } else {
-        say(fmt::format("brokersim: cannot read {}: {}\n", *path, read.error()));
-        return ExitCode::environment;
+        print_text(value_or_fail(read_text(split_child(path).path), ExitCode::environment,
+                                 "cannot read " + path)
+                       .text);
     }
-    say(fmt::format("{}  hash {:016x}\n", scenario->name, scenario->hash));
+    say("{}  hash {:016x}\n", scenario.name, scenario.hash);
     return ExitCode::ok;
 }
 
+/// Writes FOLDER/NAME.json, or the file whose path is given as the name; never overwrites one.
 ExitCode new_scenario_command(const std::string& asked, const std::string& base,
                               const std::string& usual_folder) {
     // The name may also be given as the path of the new file.
@@ -363,21 +275,16 @@ ExitCode new_scenario_command(const std::string& asked, const std::string& base,
         typed.has_parent_path() ? typed.parent_path().string() : usual_folder;
     std::string const name =
         typed.extension() == ".json" ? typed.stem().string() : typed.filename().string();
-    std::optional<std::string> const from = find_one(base);
-    std::optional<Scenario> const extended = from ? load_scenario(*from, false) : std::nullopt;
-    if (!extended) {
-        return ExitCode::scenario;
-    }
-    if (!split_child(*from).suffix.empty()) {
-        say(fmt::format(
-            "brokersim: --from {}: a scenario extends a file, not one child of its matrix; "
-            "leave out the @ part, and set those values in the new file\n",
-            base));
-        return ExitCode::usage;
+    std::string const from = scenario_file(base);
+    Scenario const extended = require_scenario(from);
+    if (!split_child(from).suffix.empty()) {
+        fail_with(ExitCode::usage,
+                  "--from {}: a scenario extends a file, not one child of its matrix; "
+                  "leave out the @ part, and set those values in the new file",
+                  base);
     }
     if (!find_scenario(name, library_roots()).paths.empty()) {
-        say(fmt::format("brokersim: a scenario named {} already exists\n", name));
-        return ExitCode::usage;
+        fail_with(ExitCode::usage, "a scenario named {} already exists", name);
     }
     std::string const path = (fs::path{folder} / (name + ".json")).lexically_normal().string();
     auto const beside = [&](const fs::path& file) {
@@ -387,13 +294,13 @@ ExitCode new_scenario_command(const std::string& asked, const std::string& base,
             .generic_string();
     };
     // An installed base is referred to by name, because its path may differ on another machine.
-    std::string const source = split_child(*from).path;
+    std::string const source = split_child(from).path;
     bool const by_name = fs::path{source}.is_absolute() && !fs::exists(base);
     std::string const schema = schema_path();
     NewScenario const what{
         name, fs::path{schema}.is_absolute() ? "file://" + escape_url_path(schema) : beside(schema),
         by_name ? fs::path{source}.stem().string() : beside(source)};
-    std::string const text = new_scenario(what, *extended);
+    std::string const text = new_scenario(what, extended);
     ParseOutcome const outcome = parse_scenario_text(path, text);
     if (!outcome.scenario) {
         say(render_text(outcome.diagnostics, 1));
@@ -402,82 +309,105 @@ ExitCode new_scenario_command(const std::string& asked, const std::string& base,
     std::error_code failed;
     fs::create_directories(folder, failed);
     if (fs::exists(path)) {
-        say(fmt::format("brokersim: {} exists already\n", path));
-        return ExitCode::usage;
+        fail_with(ExitCode::usage, "{} exists already", path);
     }
-    if (auto const written = write_file(path, text); !written) {
-        say(fmt::format("brokersim: cannot write {}: {}\n", path, written.error()));
-        return ExitCode::environment;
-    }
+    require_written(write_file(path, text), path);
     print_line(path);
-    say(
-        fmt::format("next:\n"
-                    "    {1} scenario check {0}\n"
-                    "    {1} scenario preview {0} --seeds 50\n"
-                    "    {1} run {0}\n",
-                    path, program_call()));
+    say("next:\n"
+        "    {1} scenario check {0}\n"
+        "    {1} scenario preview {0} --seeds 50\n"
+        "    {1} run {0}\n",
+        path, program_call());
     return ExitCode::ok;
 }
 
-ExitCode format_scenarios(const std::vector<std::string>& names, bool check) {
+/// check: changes nothing, and lists the files that would change.
+ExitCode format_scenarios(const std::vector<std::string>& paths, bool check) {
     ExitCode code = ExitCode::ok;
-    std::optional<std::vector<std::string>> const paths = find_all(names, code);
-    if (!paths) {
-        return code;
-    }
-    for (const std::string& path : *paths) {
+    for (const std::string& path : paths) {
         std::expected<Text, std::string> const read = read_text(path);
         std::string const laid = read ? format_scenario({path, read->text}) : "";
         if (!read) {
-            say(fmt::format("brokersim: cannot read {}: {}\n", path, read.error()));
+            warn("cannot read {}: {}", path, read.error());
             code = ExitCode::scenario;
         } else if (laid.empty()) {
-            say(
-                fmt::format("brokersim: {} is not JSON; the file was not changed. `{} scenario "
-                            "check` says why\n",
-                            path, program_call()));
+            warn(
+                "{} is not JSON; the file was not changed. `{} scenario "
+                "check` says why",
+                path, program_call());
             code = ExitCode::scenario;
         } else if (laid == read->text) {
             continue;
         } else if (check) {
             print_line(path);
             code = worse(code, ExitCode::finding);
-        } else if (!write_back(path, Text{laid, read->form})) {
-            return ExitCode::environment;
+        } else {
+            write_back(path, Text{laid, read->form});
         }
     }
     return code;
 }
 
-ExitCode preview_command(const std::string& name, std::uint64_t seeds, bool json,
-                         const std::vector<std::string>& arguments) {
-    std::optional<std::string> const path = find_one(name);
-    std::optional<Scenario> const scenario = path ? load_scenario(*path, json) : std::nullopt;
-    if (!scenario) {
-        return ExitCode::scenario;
-    }
-    if (seeds == 0) {
-        say("brokersim: zero seeds: nothing to preview\n");
-        return ExitCode::nothing_ran;
-    }
-    if (std::optional<ExitCode> const handed = hand_over(*scenario, arguments)) {
-        return *handed;
-    }
-    ExitCode code = ExitCode::ok;
-    for (const std::string& child_path : with_children(*path)) {
-        std::optional<Scenario> const child = parse_scenario(child_path).scenario;
-        if (!child) {
-            return ExitCode::scenario;
-        }
-        Preview const preview = preview_scenario(*child, seeds_of(*child, std::nullopt, seeds));
-        if (json) {
-            print_json_line(preview_json(*child, preview));
-        } else {
-            print_text(preview_text(*child, preview));
-        }
-        code = preview.warnings.empty() ? code : ExitCode::inconclusive;
-    }
-    return code;
+}  // namespace
+
+void add_scenario_commands(CommandLine& line) {
+    static std::vector<std::string> files;
+    static bool json = false;
+    static bool fix = false;
+    static std::string ci;
+    static Selection listed;
+    static ShowScenario shown;
+    static std::string name;
+    static std::string base = own_system().empty() ? "base-three-brokers" : "system-swarm";
+    static std::string folder = own_folder();
+    static bool check_only = false;
+
+    CLI::App* const scenario = line.add_subcommand("scenario", "write, check and explain scenarios")
+                                   ->require_subcommand(1);
+
+    CLI::App& create = line.add(
+        "new", "create a scenario file with one fault and one expectation",
+        [] { return new_scenario_command(name, base, folder); }, scenario);
+    create.add_option("name", name, "name of the scenario and its file")->required();
+    create.add_option("--from", base, "the scenario that it extends")->capture_default_str();
+    add_folder(create, "--in", folder, "folder for the file")->capture_default_str();
+
+    CLI::App& check = line.add(
+        "check", "report all mistakes in scenario files",
+        [] { return check_scenarios(scenario_files(files), fix, json, ci); }, scenario);
+    check.add_option("scenario", files, "files, folders or names")->required();
+    check.add_flag("--fix", fix, "first correct the mistakes that have one clear correction");
+    check.add_flag("--json", json, "one JSON object per mistake on stdout");
+    check.add_option("--ci", ci, "github: a workflow command per mistake on stdout")
+        ->check(CLI::IsMember({"github"}));
+
+    CLI::App& show = line.add(
+        "show", "print a scenario as it runs, and where each value was set",
+        [] { return show_scenario(shown); }, scenario);
+    show.add_option("scenario", shown.name, "file or name")->required();
+    show.add_flag("--resolved", shown.resolved, "merged, with every default filled in");
+    show.add_flag("--origin", shown.origin,
+                  "one line per value, with the file and line that set it");
+    show.add_option("--diff", shown.diff, "only the values that differ from this other scenario");
+    show.add_flag("--json", shown.json, "one JSON object per value on stdout");
+    add_seed(show, shown.seed, "the values that this seed draws")
+        ->excludes("--resolved", "--origin", "--diff", "--json");
+
+    add_preview_command(line);
+    add_doc_command(line);
+
+    CLI::App& format = line.add(
+        "fmt", "format scenario files in place",
+        [] { return format_scenarios(scenario_files(files), check_only); }, scenario);
+    format.add_option("scenario", files, "files, folders or names")->required();
+    format.add_flag("--check", check_only, "only list the files that would change (exit 1 if any)");
+
+    CLI::App& list = line.add(
+        "list", "list scenarios with their hash, tags and purpose",
+        [] { return list_selected(listed); }, scenario);
+    list.add_option("scenario", listed.names, "files, folders or names (default: all)");
+    list.add_option("--tag", listed.tags, "only scenarios with this tag; may be repeated");
+    list.add_flag("--json", listed.json, "one JSON object per scenario on stdout");
 }
 
 }  // namespace brokersim

@@ -96,7 +96,7 @@ std::expected<std::string, std::string> ask_addr2line(const char* options,
         for (std::size_t i = first; i < last; ++i) {
             command.push_back(fmt::format("{:#x}", addresses[i]));
         }
-        Captured const result = run_captured(command, Streams::output_only);
+        Captured const result = run_captured(command, {.with_errors = false});
         if (result.code != 0) {
             return std::unexpected{
                 std::string{"addr2line, of the package binutils, cannot read this program"}};

@@ -13,5 +13,5 @@ brokersim_library(brokersim_live brokersim::live NOT_IN_RUNS
             member_log.cpp member_program.cpp observations.cpp playable.cpp probe_gaps.cpp
             proxies.cpp resend_bounds.cpp settling.cpp shell_command.cpp stretch.cpp
             topic_metadata.cpp vanish_watch.cpp
-    LINK brokersim::subjects brokersim::run brokersim::check brokersim::pages broker::daemon
+    LINK brokersim::runner brokersim::run brokersim::check brokersim::pages broker::daemon
          ${RDKAFKA_LIBRARY})

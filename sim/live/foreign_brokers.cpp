@@ -2,12 +2,12 @@
 #include "sim/live/foreign_brokers.h"
 
 #include "files/escape.h"
-#include "sim/harness/scenario_files.h"
 #include "sim/live/broker_socket.h"
 #include "sim/live/host_name.h"
 #include "sim/live/is_ready.h"
 #include "sim/live/kafka.h"
 #include "sim/live/live_error.h"
+#include "sim/selection/scenarios.h"
 
 #include <fmt/core.h>
 

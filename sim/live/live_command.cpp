@@ -4,10 +4,8 @@
 #include "broker_core/base/hash.h"
 #include "files/write_file.h"
 #include "scenarios/src/format/library.h"
-#include "sim/harness/bundle.h"
-#include "sim/harness/run_text.h"
-#include "sim/harness/scenario_files.h"
-#include "sim/harness/scenario_runs.h"
+#include "sim/findings/bundle.h"
+#include "sim/findings/run_text.h"
 #include "sim/live/cluster_fit.h"
 #include "sim/live/foreign_brokers.h"
 #include "sim/live/foreign_topics.h"
@@ -18,6 +16,8 @@
 #include "sim/live/probe_gaps.h"
 #include "sim/live/stretch.h"
 #include "sim/process/stop_signal.h"
+#include "sim/selection/expectations.h"
+#include "sim/selection/scenarios.h"
 
 #include <fmt/format.h>
 
@@ -96,23 +96,28 @@ public:
         }
         bool const has_finding =
             outcome_.failed > 0 && scenario_.expect.kind == ExpectSpec::Kind::holds;
-        return failed_ && !has_finding ? code_ : worse(code_, code_of(scenario_, outcome_));
+        if (failed_ && !has_finding) {
+            return code_;
+        }
+        Scenario judged = scenario_;
+        judged.expect.sometimes.clear();  // a few rounds need not reach what many seeds do
+        return worse(code_, judge_seeds(judged, outcome_, {}).code);
     }
     /// How many rounds came to a verdict.
-    [[nodiscard]] std::uint64_t played() const { return outcome_.runs; }
+    [[nodiscard]] std::uint64_t played() const { return outcome_.seeds; }
     /// The probe counts, summed over the brokers of all rounds.
     [[nodiscard]] const broker::Probes& probes() const { return probes_; }
     [[nodiscard]] std::string summary(ExitCode code) const {
         std::string text =
-            fmt::format("{:<44} {:>4} round{}  {:>4} pass", scenario_.name, outcome_.runs,
-                        outcome_.runs == 1 ? " " : "s", outcome_.passed);
+            fmt::format("{:<44} {:>4} round{}  {:>4} pass", scenario_.name, outcome_.seeds,
+                        outcome_.seeds == 1 ? " " : "s", outcome_.passed);
         text += outcome_.failed > 0 ? fmt::format("  {} fail", outcome_.failed) : "";
         text += outcome_.voided > 0 ? fmt::format("  {} void", outcome_.voided) : "";
         text += outcome_.inconclusive > 0 ? fmt::format("  {} inconclusive", outcome_.inconclusive)
                                           : "";
         text += scenario_.expect.kind == ExpectSpec::Kind::holds
                     ? ""
-                    : fmt::format("  found as expected in {}", outcome_.found);
+                    : fmt::format("  found as expected in {}", outcome_.expected);
         text += outcome_.never_sent > 0 ? fmt::format("  no time to send {} of {} messages",
                                                       outcome_.never_sent, outcome_.asked)
                                         : "";
@@ -305,13 +310,12 @@ private:
     }
 
     void count(const RunResult& result, bool expected) {
-        ++outcome_.runs;
+        ++outcome_.seeds;
         outcome_.passed += result.verdict == RunVerdict::pass ? 1U : 0U;
         outcome_.failed += result.verdict == RunVerdict::fail ? 1U : 0U;
         outcome_.voided += result.verdict == RunVerdict::void_run ? 1U : 0U;
         outcome_.inconclusive += result.verdict == RunVerdict::inconclusive ? 1U : 0U;
-        outcome_.found += expected && scenario_.expect.kind != ExpectSpec::Kind::holds ? 1U : 0U;
-        outcome_.acked += static_cast<std::uint64_t>(result.judgement.sums.acked);
+        outcome_.expected += expected ? 1U : 0U;
         outcome_.asked += result.asked;
         outcome_.never_sent += result.never_sent;
         outcome_.excused += result.is_excused ? 1U : 0U;
@@ -363,7 +367,7 @@ private:
     std::atomic<bool> failed_ = false;
     std::mutex mutex_;
     ExitCode code_ = ExitCode::ok;
-    ScenarioOutcome outcome_;
+    reports::ChunkResult outcome_;
     LiveSums sums_;
     std::uint64_t without_failover_ = 0;  // rounds that should have had a failover and had none
     broker::Probes probes_;

@@ -6,7 +6,7 @@
 #include "reports/check.h"
 #include "reports/pages/client_chart.h"
 #include "reports/pages/page.h"
-#include "sim/harness/run_text.h"
+#include "sim/findings/run_text.h"
 
 #include <fmt/format.h>
 

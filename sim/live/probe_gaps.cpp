@@ -2,9 +2,10 @@
 #include "sim/live/probe_gaps.h"
 
 #include "scenarios/src/format/library.h"
-#include "sim/harness/scenario_files.h"
-#include "sim/harness/scenario_runs.h"
 #include "sim/live/live_error.h"
+#include "sim/runner/worker.h"
+#include "sim/selection/expectations.h"
+#include "sim/selection/scenarios.h"
 
 #include <fmt/format.h>
 
@@ -49,7 +50,9 @@ std::string gaps_line(const broker::Probes& real, const std::string& text) {
     RunOptions options;
     options.diagnose = false;
     for (std::uint64_t const seed : seeds_of(*scenario, 0, against.seeds)) {
-        simulated.add(outcome_of(*scenario, options, run_timed(*scenario, seed, options)).probes);
+        for (const NodeLife& life : run_timed(*scenario, seed, options).lives) {
+            simulated.add(life.probes);
+        }
     }
     std::vector<std::string_view> gaps;
     for (std::size_t i = 0; i < broker::probe_count; ++i) {

@@ -1,46 +1,99 @@
-// Starts a search for each campaign, plays its runs with each bug, and prints the times.
-#include "sim/mutants/detection.h"
-
-#include "files/escape.h"
-#include "sim/harness/scenario_files.h"
-#include "sim/mutants/listed_runs.h"
-#include "sim/mutants/measure.h"
-#include "sim/mutants/patch_reach.h"
+// `mutants run --search` and `--runs`: the processor time until a search finds each bug. It starts
+// a search for each campaign, and plays its runs with each bug.
+#include "files/installation.h"
+#include "files/text_input.h"
+#include "reports/results/stored_members.h"
+#include "sim/coverage/changed_lines.h"
+#include "sim/mutants/mutants_command.h"
+#include "sim/mutants/score.h"
 #include "sim/mutants/selection.h"
 #include "sim/planted/mutant_build.h"
 #include "sim/process/own_executable.h"
-#include "sim/process/stop_signal.h"
-#include "sim/process/wall_clock.h"
+#include "sim/process/print.h"
+#include "sim/process/subprocess.h"
+#include "sim/search/feedback.h"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
+#include <cmath>
+#include <csignal>
+#include <cstdint>
+#include <limits>
+#include <memory>
+#include <optional>
+#include <ranges>
+#include <set>
+#include <span>
+#include <sstream>
+#include <string>
+#include <vector>
 
 namespace brokersim {
 namespace {
 
-constexpr std::uint64_t searches_usual = 5;
-
-std::expected<std::vector<ListedRuns>, ExitCode> lists_for(const MutantsCommand& command) {
-    std::vector<ListedRuns> lists;
-    for (const std::string& path : command.run_lists) {
-        auto list = ListedRuns::read(path);
-        if (!list) {
-            say(fmt::format("brokersim: {}\n", list.error()));
-            return std::unexpected(ExitCode::cannot_judge);
+/// The runs of one campaign of a search (search/run_list.h), from a file, or from a child process
+/// that searches only as far as it is asked: a full pipe holds it back.
+class ListedRuns {
+public:
+    explicit ListedRuns(Program search) : search_{std::move(search)} {}
+    explicit ListedRuns(const std::string& path) {
+        take(value_or_fail(read_text(path), ExitCode::cannot_judge, path).text, path);
+        if (runs_.empty()) {
+            fail_with(ExitCode::cannot_judge, "{}: it lists no run", path);
         }
-        lists.push_back(std::move(*list));
     }
+
+    /// Waits for the run with this index; nothing: the list ends before it.
+    std::optional<ListedRun> at(std::uint64_t index) {
+        while (index >= runs_.size() && !search_.path.empty()) {
+            if (!child_) {
+                child_ = std::make_unique<Subprocess>(
+                    search_, SubprocessOptions{.output = SubprocessOptions::Output::pipe,
+                                               .ignored_signals = {SIGINT}});
+            }
+            Subprocess::wait_for_output({child_.get()});
+            child_->read(unread_);
+            std::size_t const complete = unread_.rfind('\n') + 1;
+            take(unread_.substr(0, complete), search_.path);
+            unread_.erase(0, complete);
+            if (!child_->has_output() && (!child_->wait().exited_with(0) || runs_.empty())) {
+                fail_with(ExitCode::cannot_judge,
+                          "the search failed on the broker without a bug; nothing was measured");
+            }
+            search_.path = child_->has_output() ? search_.path : "";
+        }
+        return index < runs_.size() ? std::optional{runs_[index]} : std::nullopt;
+    }
+
+private:
+    void take(const std::string& text, const std::string& origin) {
+        std::istringstream lines{text};
+        for (std::string line; std::getline(lines, line);) {
+            std::optional<ListedRun> run = read_listed_run(line);
+            if (!run) {
+                fail_with(ExitCode::cannot_judge, "{}:{}: the line is not CPU_NS SEED SCENARIO",
+                          origin, runs_.size() + 1);
+            }
+            runs_.push_back(std::move(*run));
+        }
+    }
+
+    Program search_;  // without a path: the list is complete
+    std::unique_ptr<Subprocess> child_;
+    std::string unread_;
+    std::vector<ListedRun> runs_;
+};
+
+std::vector<ListedRuns> lists_for(const MutantsCommand& command) {
+    constexpr std::uint64_t searches_usual = 5;
+    std::vector<ListedRuns> lists{command.run_lists.begin(), command.run_lists.end()};
     if (!lists.empty()) {
         return lists;
     }
     std::string const executable =
         command.search == "guided" ? search_executable() : own_executable();
-    if (executable.empty()) {
-        say(fmt::format("brokersim: {}\n", search_is_missing));
-        return std::unexpected(ExitCode::unsupported);
-    }
     for (std::uint64_t i = 0; i < command.campaigns.value_or(searches_usual); ++i) {
         Program search{executable,
                        {executable, "search", "--search", command.search, "--budget",
@@ -54,139 +107,108 @@ std::expected<std::vector<ListedRuns>, ExitCode> lists_for(const MutantsCommand&
     return lists;
 }
 
-/// The results of all campaigns for one bug.
-struct Detection {
-    const Prepared& bug;
-    const std::vector<CampaignOutcome>& outcomes;
-    bool is_unreached = false;
-
-    /// By campaign; infinite: not found.
-    [[nodiscard]] std::vector<double> seconds() const {
-        std::vector<double> all;
-        for (const CampaignOutcome& outcome : outcomes) {
-            all.push_back(outcome.found ? static_cast<double>(outcome.run.cpu_ns) / second_ns
-                                        : std::numeric_limits<double>::infinity());
+/// Whether some run of the lists executes a line that the patch changes, in the broker without it.
+bool reaches_patch(std::span<ListedRuns> lists, const PatchFile& patch) {
+    std::string const executable = search_executable();
+    CodeMap const map = value_or_fail(code_map_of(executable), ExitCode::unsupported);
+    std::set<std::uint64_t> blocks;
+    for (const CodeLine* const line :
+         code_of_changes(changed_in(patch.diff, DiffSide::before), map, shared_files()).code) {
+        blocks.insert_range(line->blocks);
+    }
+    if (blocks.empty()) {
+        fail_with(ExitCode::unsupported, "the search has no coverage of its lines");
+    }
+    Runner runner{RunnerOptions{.jobs = 1}.limited()};
+    for (ListedRuns& list : lists) {
+        for (std::uint64_t index = 0; std::optional<ListedRun> const run = list.at(index);
+             ++index) {
+            SeedRequest const request{
+                .path = run->path, .seed = run->seed, .executable = executable};
+            SeedOutcome const outcome = runner.play(request);
+            require_result(request, outcome);
+            if (std::ranges::any_of(read_feedback(outcome.feedback).sightings,
+                                    [&](const Sighting& each) {
+                                        return blocks.contains(each.feature.address());
+                                    })) {
+                return true;
+            }
         }
-        return all;
     }
-    [[nodiscard]] double median() const {
-        std::vector<double> all = seconds();
-        std::ranges::sort(all);
-        return all[all.size() / 2];
-    }
-    [[nodiscard]] std::ptrdiff_t found() const {
-        return std::ranges::count(outcomes, true, &CampaignOutcome::found);
-    }
-    /// nullptr: no campaign found it.
-    [[nodiscard]] const CampaignOutcome* first() const {
-        auto const at = std::ranges::find(outcomes, true, &CampaignOutcome::found);
-        return at == outcomes.end() ? nullptr : &*at;
-    }
-};
-
-std::string seconds_text(double seconds) {
-    return std::isinf(seconds) ? "-" : fmt::format("{:.1f}", seconds);
+    return false;
 }
 
-std::string detection_line(const Detection& detection) {
-    std::vector<std::string> each;
-    std::ranges::transform(detection.seconds(), std::back_inserter(each), seconds_text);
-    const CampaignOutcome* const first = detection.first();
-    return fmt::format("{:<6}{:<34}{:>3}/{:<3}{:>9}  {:<18}{}", detection.bug.patch.id,
-                       detection.bug.patch.name, detection.found(), detection.outcomes.size(),
-                       seconds_text(detection.median()),
-                       first != nullptr         ? first->first.violated.front()
-                       : detection.is_unreached ? "never reached"
-                                                : "-",
-                       fmt::join(each, " "));
-}
-
-std::string detection_json(const Detection& detection) {
-    // JSON has no infinity, so the library writes null.
-    nlohmann::ordered_json json = {{"type", "detection"},
-                                   {"id", detection.bug.patch.id},
-                                   {"name", detection.bug.patch.name},
-                                   {"campaigns", detection.outcomes.size()},
-                                   {"found", detection.found()},
-                                   {"median_s", detection.median()},
-                                   {"seconds", detection.seconds()},
-                                   {"never_reached", detection.is_unreached}};
-    if (const CampaignOutcome* const first = detection.first()) {
-        json["detector"] = first->first.violated.front();
-        json["scenario"] = first->run.path;
-        json["seed"] = fmt::format("{:#x}", first->run.seed);
-    }
-    return json.dump(-1, ' ', false, nlohmann::ordered_json::error_handler_t::replace);
-}
-
-ExitCode tell_detection(Detection detection, std::vector<ListedRuns>& lists,
-                        const MutantsCommand& command) {
-    ExitCode code = detection.found() > 0 ? ExitCode::ok : ExitCode::finding;
-    const PatchFile& patch = detection.bug.patch;
-    for (const CampaignOutcome& outcome : detection.outcomes) {
+/// Prints the line of one bug.
+ExitCode tell_detection(const PatchFile& patch, const std::vector<CampaignOutcome>& outcomes,
+                        std::span<ListedRuns> lists, bool json) {
+    auto const first = std::ranges::find(outcomes, true, &CampaignOutcome::found);
+    auto const found = std::ranges::count(outcomes, true, &CampaignOutcome::found);
+    ExitCode code = found > 0 ? ExitCode::ok : ExitCode::finding;
+    std::vector<double> seconds;  // by campaign; infinite, which JSON writes as null: not found
+    for (const CampaignOutcome& outcome : outcomes) {
+        seconds.push_back(outcome.found ? static_cast<double>(outcome.run.cpu_ns) / second_ns
+                                        : std::numeric_limits<double>::infinity());
         if (!outcome.trouble.empty()) {
-            say(fmt::format("brokersim: {}: {}\n", patch.name, outcome.trouble));
+            warn("{}: {}", patch.name, outcome.trouble);
             code = worse(code, ExitCode::environment);
         }
     }
-    if (code == ExitCode::finding && !patch.is_catalogued()) {
-        auto const reached = reaches_patch(lists, patch);
-        detection.is_unreached = reached && !*reached;
-        say(reached ? ""
-                    : fmt::format("brokersim: cannot tell whether a run reached {}: {}\n",
-                                  patch.name, reached.error()));
+    std::vector<double> sorted = seconds;
+    std::ranges::sort(sorted);
+    double const median = sorted[sorted.size() / 2];
+    bool is_unreached = false;
+    try {
+        is_unreached = found == 0 && !patch.is_catalogued() && !reaches_patch(lists, patch);
+    } catch (const CommandError& error) {
+        warn("cannot tell whether a run reached {}: {}", patch.name, error.what());
     }
-    if (command.json) {
-        print_json_line(detection_json(detection));
-    } else {
-        print_line(detection_line(detection));
+    if (json) {
+        nlohmann::ordered_json line = {{"type", "detection"}, {"id", patch.id},
+                                       {"name", patch.name},  {"campaigns", outcomes.size()},
+                                       {"found", found},      {"median_s", median},
+                                       {"seconds", seconds},  {"never_reached", is_unreached}};
+        if (found > 0) {
+            line.update({{"detector", detector_of(first->first)},
+                         {"scenario", first->run.path},
+                         {"seed", reports::seed_text(first->run.seed)}});
+        }
+        print_json_line(reports::json_text(line));
+        return code;
     }
+    auto const text_of = [](double time) {
+        return std::isinf(time) ? "-" : fmt::format("{:.1f}", time);
+    };
+    std::vector<std::string> each;
+    std::ranges::transform(seconds, std::back_inserter(each), text_of);
+    print_line(fmt::format("{:<6}{:<34}{:>3}/{:<3}{:>9}  {:<18}{}", patch.id, patch.name, found,
+                           outcomes.size(), text_of(median),
+                           found > 0      ? detector_of(first->first)
+                           : is_unreached ? "never reached"
+                                          : "-",
+                           fmt::join(each, " ")));
     return code;
 }
 
 }  // namespace
 
-ExitCode measure_detection(const std::vector<PatchFile>& patches, const MutantsCommand& command) {
-    auto lists = lists_for(command);
-    if (!lists) {
-        return lists.error();
+ExitCode measure_detection(const std::vector<Prepared>& bugs, const MutantsCommand& command) {
+    std::vector<ListedRuns> lists = lists_for(command);
+    std::vector<RunAt> campaigns;
+    for (ListedRuns& list : lists) {
+        campaigns.emplace_back([&list](std::uint64_t index) { return list.at(index); });
     }
-    ExitCode code = ExitCode::ok;
-    std::vector<Prepared> bugs;
     std::vector<Measurement> measurements;
-    for (Prepared& one : prepare_executables(patches, own_executable())) {
-        if (one.readiness != Readiness::ready) {
-            say(fmt::format("brokersim: {}: {}\n", one.patch.name, one.why));
-            code = worse(code, exit_code_of(one.readiness));
-            continue;
-        }
-        measurements.push_back({one.executable, "", UINT64_MAX});
-        bugs.push_back(std::move(one));
+    for (const Prepared& bug : bugs) {
+        measurements.push_back({bug.request, campaigns});
     }
-    StopSignal const stop;
-    MeasureOptions options;
-    options.clean = own_executable();
-    options.campaigns = lists->size();
-    options.jobs = command.jobs > 0 ? command.jobs : count_workers(options.memory_mib).workers;
-    options.stop = [&stop] { return stop.asked(); };
-    options.listed = [&](std::uint64_t campaign, std::uint64_t index) {
-        return (*lists)[campaign].at(index);
-    };
-    auto const outcomes = Measurer{measurements, options}.run([](auto&&...) {});
-    if (stop.asked()) {
-        say("stopped: nothing was measured\n");
-        return stop.exit_code();
-    }
-    if (std::ranges::any_of(*lists, &ListedRuns::has_failed)) {
-        say("brokersim: the search failed on the broker without a bug; nothing was measured\n");
-        return worse(code, ExitCode::cannot_judge);
-    }
+    measure(measurements, command.runner);
     if (!command.json && !bugs.empty()) {
         print_line(fmt::format("{:<6}{:<34}{:<7}{:>9}  {:<18}{}", "id", "name", " found",
                                "median s", "first detector", "processor seconds by campaign"));
     }
-    for (std::size_t i = 0; i < bugs.size(); ++i) {
-        code = worse(code, tell_detection({bugs[i], outcomes[i]}, *lists, command));
+    ExitCode code = ExitCode::ok;
+    for (const auto& [bug, measurement] : std::views::zip(bugs, measurements)) {
+        code = worse(code, tell_detection(bug.patch, measurement.outcomes, lists, command.json));
     }
     return code;
 }

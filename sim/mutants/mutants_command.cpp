@@ -1,4 +1,4 @@
-// Selects and prepares mutants, measures and shrinks them, and compares them with the scoreboard.
+// Prepares mutants, measures and shrinks them, and compares them with the scoreboard.
 #include "sim/mutants/mutants_command.h"
 
 #include "files/escape.h"
@@ -7,24 +7,22 @@
 #include "files/text_input.h"
 #include "files/write_file.h"
 #include "reports/results/merge.h"
-#include "sim/harness/scenario_files.h"
-#include "sim/mutants/detection.h"
+#include "reports/results/stored_members.h"
+#include "sim/findings/run_text.h"
 #include "sim/mutants/scoreboard.h"
 #include "sim/mutants/selection.h"
 #include "sim/planted/mutant.h"
 #include "sim/planted/mutant_build.h"
-#include "sim/process/own_executable.h"
 #include "sim/process/run_program.h"
-#include "sim/process/stop_signal.h"
-#include "sim/process/worker_count.h"
-#include "sim/process/worker_process.h"
+#include "sim/selection/expectations.h"
+#include "sim/selection/scenarios.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <filesystem>
-#include <sstream>
-#include <unistd.h>
+#include <ranges>
+#include <string_view>
 
 namespace brokersim {
 namespace {
@@ -33,195 +31,104 @@ namespace files = std::filesystem;
 
 constexpr const char* board_path = "faults/mutants/scoreboard.json";
 constexpr std::string_view swarm_name = "nightly-swarm";
-constexpr std::uint64_t campaigns_usual = 20;
-constexpr std::uint64_t campaigns_nightly = 5;
 
-std::expected<Scoreboard, ExitCode> read_board() {
-    std::error_code error;
-    if (!files::exists(board_path, error)) {
-        return Scoreboard{};
+Scoreboard read_board() {
+    if (std::error_code error; !files::exists(board_path, error)) {
+        return {};
     }
-    auto const read = read_text(board_path);
-    auto board = read ? parse_scoreboard(read->text) : std::unexpected(read.error());
-    if (!board) {
-        say(fmt::format("brokersim: {}: {}\n", board_path, board.error()));
-        return std::unexpected(ExitCode::cannot_judge);
-    }
-    return *board;
+    auto board = read_text(board_path).and_then([](const Text& read) {
+        return parse_scoreboard(read.text);
+    });
+    return value_or_fail(std::move(board), ExitCode::cannot_judge, board_path);
 }
 
 const AcceptedScore* accepted_of(const Scoreboard& board, const PatchFile& patch) {
     auto const at = board.find(patch.name);
     return at == board.end() || !patch.is_catalogued() ? nullptr : &at->second;
 }
-
-std::uint64_t campaigns_for(const PatchFile& patch, const MutantsCommand& command) {
-    bool const few = patch.tier == Tier::nightly && !command.update;
-    return command.campaigns.value_or(few ? campaigns_nightly : campaigns_usual);
-}
-
-std::string repro_of(const Prepared& prepared, std::uint64_t seed) {
-    return prepared.patch.is_catalogued()
-               ? fmt::format("{} replay {} --seed {:#x}", program_call(),
-                             shell_quoted(prepared.path), seed)
-               : fmt::format("{} mutants run --patch {} --campaigns 1", program_call(),
-                             shell_quoted(prepared.patch.path));
-}
-
-/// The only folder inside `folder`; empty if there is none.
-files::path only_folder_in(const files::path& folder) {
-    std::error_code error;
-    for (const files::directory_entry& entry : files::directory_iterator{folder, error}) {
-        if (entry.is_directory()) {
-            return entry.path();
-        }
+/// Prints and counts a mutant that has no figures. code: as prepare() describes it.
+void tell_unmeasured(const PatchFile& patch, ExitCode code, std::string_view why,
+                     const MutantsCommand& command, MutantsSummary& summary) {
+    std::string const state = code == ExitCode::finding       ? "stale"
+                              : code == ExitCode::unsupported ? "not_built"
+                              : code == ExitCode::ok          ? "not_applicable"
+                              : code == ExitCode::environment ? "not_written"
+                                                              : "wrong";
+    if (command.json && !command.measures_search()) {
+        print_json_line(unmeasured_json(patch, state, why));
     }
-    return {};
-}
-
-/// Shrinks the failure of one seed with the executable that has the bug.
-std::optional<MinimalSize> shrunk(const Prepared& prepared, const MutantsCommand& command,
-                                  std::uint64_t seed) {
-    files::path const root = files::path{command.out} / "bundles" / prepared.patch.name;
-    std::error_code error;
-    files::remove_all(root, error);
-    run_captured({prepared.executable, "bundle", prepared.path, "--seed",
-                  fmt::format("{:#x}", seed), "--out", root.string()});
-    files::path const bundle = only_folder_in(only_folder_in(root));
-    if (bundle.empty()) {
-        say(fmt::format("{}: cannot write the bundle of the finding\n", prepared.patch.name));
-        return std::nullopt;
-    }
-    Captured const told = run_captured({prepared.executable, "shrink", bundle.string(), "--json"},
-                                       Streams::output_only);
-    return parse_shrunk(told.output);
-}
-
-/// Measures the mutants that are ready, grouped by their number of campaigns.
-class Session {
-public:
-    Session(const MutantsCommand& command, std::string clean, const StopSignal& stop)
-        : command_{command}, clean_{std::move(clean)}, stop_{stop} {}
-
-    std::vector<MutantScore> measure(const std::vector<Prepared>& all) {
-        std::vector<MutantScore> scores(all.size());
-        std::vector<std::uint64_t> counts;
-        for (const Prepared& one : all) {
-            counts.push_back(campaigns_for(one.patch, command_));
-        }
-        std::vector<std::uint64_t> kinds = counts;
-        std::sort(kinds.begin(), kinds.end());
-        kinds.erase(std::unique(kinds.begin(), kinds.end()), kinds.end());
-        for (std::uint64_t const campaigns : kinds) {
-            std::vector<std::size_t> whose;
-            for (std::size_t i = 0; i < all.size(); ++i) {
-                if (counts[i] == campaigns) {
-                    whose.push_back(i);
-                }
-            }
-            measure_some(all, whose, campaigns, scores);
-        }
-        return scores;
-    }
-
-private:
-    void measure_some(const std::vector<Prepared>& all, const std::vector<std::size_t>& whose,
-                      std::uint64_t campaigns, std::vector<MutantScore>& scores) {
-        std::vector<Measurement> measurements;
-        for (std::size_t const i : whose) {
-            measurements.push_back({all[i].executable, all[i].path,
-                                    command_.seeds.value_or(all[i].patch.seeds_max())});
-        }
-        MeasureOptions options;
-        options.clean = clean_;
-        options.seed = command_.seed;
-        options.campaigns = campaigns;
-        options.jobs =
-            command_.jobs > 0 ? command_.jobs : count_workers(options.memory_mib).workers;
-        options.stop = [this] { return stop_.asked(); };
-        std::vector<std::uint64_t> left(whose.size(), campaigns);
-        Measurer measurer{measurements, options};
-        auto const outcomes =
-            measurer.run([&](std::size_t measurement, const CampaignOutcome& outcome) {
-                std::string const& name = all[whose[measurement]].patch.name;
-                if (--left[measurement] == 0) {
-                    say(fmt::format("measured {}\n", name));
-                }
-                for (const FalseAlarm& alarm : outcome.false_alarms) {
-                    say(fmt::format("{}: false alarm: seed {:#x} is {} without the bug\n", name,
-                                    alarm.seed, alarm.verdict));
-                }
-            });
-        for (std::size_t i = 0; i < whose.size(); ++i) {
-            const Prepared& one = all[whose[i]];
-            MutantScore& score = scores[whose[i]];
-            score = score_of(one.patch, one.library_file, measurements[i].seeds, outcomes[i]);
-            finish(one, outcomes[i], score);
-        }
-    }
-
-    void finish(const Prepared& one, const std::vector<CampaignOutcome>& outcomes,
-                MutantScore& score) const {
-        auto const found =
-            std::find_if(outcomes.begin(), outcomes.end(),
-                         [](const CampaignOutcome& outcome) { return outcome.found; });
-        if (found == outcomes.end()) {
-            return;
-        }
-        score.repro = repro_of(one, found->first.seed);
-        // Shrinking needs a bundle, which can name only a bug of the catalogue. A run that hung or
-        // crashed its process is not shrunk, because it would do so again.
-        bool const can_shrink = one.patch.is_catalogued() && !reports::is_unseen(found->first);
-        if (command_.shrink && can_shrink && !stop_.asked()) {
-            score.figures.minimal = shrunk(one, command_, found->first.seed);
-        }
-    }
-
-    const MutantsCommand& command_;
-    std::string clean_;
-    const StopSignal& stop_;
-};
-
-std::string_view word_of(Readiness readiness) {
-    switch (readiness) {
-        case Readiness::ready:
-            return "ready";
-        case Readiness::stale:
-            return "stale";
-        case Readiness::not_built:
-            return "not_built";
-        case Readiness::not_applicable:
-            return "not_applicable";
-        case Readiness::unwritten:
-            return "not_written";
-        case Readiness::wrong:
-            return "wrong";
-    }
-    return "";
-}
-
-/// Prints the mutants that have no figures and why; returns their exit code.
-ExitCode tell_unready(const std::vector<Prepared>& unready, const MutantsCommand& command,
-                      MutantsSummary& summary) {
-    ExitCode code = ExitCode::ok;
-    bool any_not_built = false;
-    for (const Prepared& one : unready) {
-        if (command.json) {
-            print_json_line(unmeasured_json(one.patch, word_of(one.readiness), one.why));
-        }
-        std::string const id = one.patch.id.empty() ? "" : one.patch.id + " ";
-        say(fmt::format("{}: {}{}: {}\n", word_of(one.readiness), id, one.patch.name, one.why));
-        summary.stale += one.readiness == Readiness::stale ? 1U : 0U;
-        summary.not_built += one.readiness == Readiness::not_built ? 1U : 0U;
-        summary.not_applicable += one.readiness == Readiness::not_applicable ? 1U : 0U;
-        code = worse(code, exit_code_of(one.readiness));
-        any_not_built =
-            any_not_built || (one.readiness == Readiness::not_built && one.patch.is_catalogued());
-    }
-    if (any_not_built) {
+    say("{}: {}{}: {}\n", state, patch.id.empty() ? "" : patch.id + " ", patch.name, why);
+    if (++summary.unmeasured[state] == 1 && code == ExitCode::unsupported &&
+        patch.is_catalogued()) {
         say(how_to_build_mutants());
     }
-    return code;
+}
+
+std::vector<Prepared> prepare_all(const MutantsCommand& command, MutantsSummary& summary) {
+    std::vector<PatchFile> const patches = select_patches(command, summary.code);
+    std::vector<std::string> names;
+    for (const PatchFile& patch : patches) {
+        names.push_back(patch.is_catalogued() ? patch.name : "");
+    }
+    build_mutants(names);
+    if (!command.scenario.empty() && !command.measures_search()) {
+        tell_first_child(scenario_file(command.scenario));
+    }
+    std::vector<Prepared> ready;
+    for (const PatchFile& patch : patches) {
+        try {
+            ready.push_back(prepare(patch, command));
+        } catch (const CommandError& error) {
+            tell_unmeasured(patch, error.code, error.what(), command, summary);
+            summary.code = worse(summary.code, error.code);
+        }
+    }
+    return ready;
+}
+
+std::uint64_t budget_of(const Prepared& bug, const MutantsCommand& command) {
+    return command.seeds.value_or(bug.patch.seeds_max());
+}
+
+Measurement measurement_of(const Prepared& bug, const MutantsCommand& command) {
+    constexpr std::uint64_t campaigns_usual = 20;
+    constexpr std::uint64_t campaigns_nightly = 5;
+    bool const has_few = bug.patch.tier == Tier::nightly && !command.update;
+    Measurement measurement{bug.request};
+    for (std::uint64_t i = 0;
+         i < command.campaigns.value_or(has_few ? campaigns_nightly : campaigns_usual); ++i) {
+        measurement.campaigns.emplace_back([&bug, &command, i](std::uint64_t k) {
+            ListedRun const run{0, derived_seed(campaign_seed(command.seed, i), k),
+                                bug.request.path};
+            return k < budget_of(bug, command) ? std::optional{run} : std::nullopt;
+        });
+    }
+    return measurement;
+}
+
+/// Adds the command that repeats the first detection and, with --shrink, its smallest size.
+void add_first_detection(const Prepared& bug, const std::vector<CampaignOutcome>& outcomes,
+                         const MutantsCommand& command, MutantScore& score) {
+    auto const found = std::ranges::find(outcomes, true, &CampaignOutcome::found);
+    if (found == outcomes.end()) {
+        return;
+    }
+    const SeedRequest& request = bug.request;
+    std::string const run = typed_run(request.path, found->first.seed);
+    score.repro = request.patch.empty() ? fmt::format("{} replay {}", program_call(), run)
+                                        : fmt::format("{} run {} --patch {}", program_call(), run,
+                                                      shell_quoted(request.patch));
+    // A scenario can name only a bug of the catalogue. A run that hung or crashed its process would
+    // do so again.
+    if (command.shrink && request.patch.empty() && !reports::is_unseen(found->first)) {
+        std::string const out =
+            files::path{command.out} / "shrunk" / bug.patch.name / "shrunk.json";
+        score.figures.minimal =
+            parse_shrunk(run_captured({request.executable, "shrink", request.path, "--seed",
+                                       seed_text(found->first.seed), "--out", out, "--json"},
+                                      {.with_errors = false})
+                             .output);
+    }
 }
 
 /// Only a campaign that has played all its seeds can show that.
@@ -231,26 +138,6 @@ bool survives(const MutantScore& score) {
 
 bool is_undisturbed(const MutantScore& score) {
     return score.false_alarms.empty() && score.troubles.empty();
-}
-
-/// Removes from `scores`, and returns, the mutants that went undetected in a scenario that lacks a
-/// feature their bug needs.
-std::vector<Prepared> take_inapplicable(const std::vector<Prepared>& measured,
-                                        std::vector<MutantScore>& scores) {
-    std::vector<Prepared> inapplicable;
-    std::vector<MutantScore> others;
-    for (std::size_t i = 0; i < measured.size(); ++i) {
-        if (!measured[i].why.empty() && survives(scores[i]) && is_undisturbed(scores[i])) {
-            Prepared& missed = inapplicable.emplace_back(measured[i]);
-            missed.readiness = Readiness::not_applicable;
-            missed.why += fmt::format("; found in {} of {} campaigns", scores[i].figures.found,
-                                      scores[i].figures.campaigns);
-        } else {
-            others.push_back(std::move(scores[i]));
-        }
-    }
-    scores = std::move(others);
-    return inapplicable;
 }
 
 ExitCode judge(const MutantScore& score, const Scoreboard& board, MutantsSummary& summary) {
@@ -275,20 +162,10 @@ ExitCode judge(const MutantScore& score, const Scoreboard& board, MutantsSummary
         code = worse(code, ExitCode::inconclusive);
     }
     for (const std::string& trouble : score.troubles) {
-        say(fmt::format("brokersim: {}: {}\n", score.figures.name, trouble));
+        warn("{}: {}", score.figures.name, trouble);
         code = worse(code, ExitCode::environment);
     }
     return code;
-}
-
-void tell(const MutantScore& score, const Scoreboard& board, const MutantsCommand& command) {
-    const AcceptedScore* const accepted = accepted_of(board, score.patch);
-    if (command.json) {
-        print_json_line(score_json(score, accepted));
-        return;
-    }
-    std::string const line = score_line(score, accepted);
-    print_text(line);
 }
 
 std::string closing(const MutantsSummary& summary, const MutantsCommand& command) {
@@ -302,11 +179,11 @@ std::string closing(const MutantsSummary& summary, const MutantsCommand& command
     }
     if (!command.scenario.empty()) {
         text = fmt::format("{} kills {} of {}, {} not applicable", command.scenario, killed, of,
-                           summary.not_applicable);
+                           summary.unmeasured.at("not_applicable"));
     }
     text += fmt::format(" · detector changed: {} · false alarms {} · stale {} · unproven {}",
-                        summary.detectors_changed, summary.false_alarms, summary.stale,
-                        summary.unproven);
+                        summary.detectors_changed, summary.false_alarms,
+                        summary.unmeasured.at("stale"), summary.unproven);
     text += fmt::format(" · seed {:#x}\n", summary.seed);
     for (const std::string& difference : summary.differences) {
         text += "  " + difference + "\n";
@@ -322,8 +199,7 @@ bool update_board(Scoreboard board, const std::vector<MutantScore>& scores, bool
             continue;
         }
         if (!is_undisturbed(score) || score.is_unproven() || (!of_swarm && !score.is_found())) {
-            say(fmt::format("--update leaves out {}, whose measurement is red\n",
-                            score.figures.name));
+            say("--update leaves out {}, whose measurement is red\n", score.figures.name);
             continue;
         }
         AcceptedScore figures = score.figures;
@@ -343,126 +219,89 @@ bool update_board(Scoreboard board, const std::vector<MutantScore>& scores, bool
     return write_file(board_path, to_json(board)).has_value();
 }
 
-/// Every requested mutant, from the catalogue or from outside.
-std::expected<std::vector<PatchFile>, ExitCode> patches_for(const MutantsCommand& command,
-                                                            std::uint64_t& unusable) {
-    auto catalogue = read_catalogue();
-    if (!catalogue) {
-        return catalogue;
-    }
-    auto chosen = select(*catalogue, command);
-    if (!chosen) {
-        return chosen;
-    }
-    std::vector<PatchFile> const outside = read_outside(command, unusable);
-    chosen->insert(chosen->end(), outside.begin(), outside.end());
-    if (chosen->empty() && unusable > 0) {
-        return std::unexpected(ExitCode::scenario);
-    }
-    if (chosen->empty()) {
-        say("brokersim: no mutants selected\n");
-        return std::unexpected(ExitCode::nothing_ran);
-    }
-    return chosen;
-}
-
 }  // namespace
 
 ExitCode list_mutants(const MutantsCommand& command) {
-    auto const catalogue = read_catalogue();
-    if (!catalogue) {
-        return catalogue.error();
-    }
-    for (const PatchFile& patch : *catalogue) {
+    for (const PatchFile& patch : read_catalogue()) {
         bool const built = !mutant_executable(patch.name).empty();
-        if (command.json) {
-            print_json_line(list_line(patch, scenario_of(patch), built));
-            continue;
-        }
-        print_line(fmt::format("{:<6}{:<34}{:<10}{:<10}{}", patch.id, patch.name,
-                               name_of(patch.tier), built ? "" : "not built", patch.title));
+        command.json
+            ? print_json_line(list_line(patch, scenario_of(patch), built))
+            : print_line(fmt::format("{:<6}{:<34}{:<10}{:<10}{}", patch.id, patch.name,
+                                     name_of(patch.tier), built ? "" : "not built", patch.title));
     }
-    for (const ImpossibleBug& bug : read_impossible()) {
-        (command.json ? print_json_line : print_line)(
-            command.json
-                ? impossible_line(bug.id, bug.name, bug.why)
-                : fmt::format("{:<6}{:<34}{:<20}{}", bug.id, bug.name, "cannot exist", bug.why));
+    for (const auto& [id, name, why] : read_impossible()) {
+        command.json
+            ? print_json_line(reports::json_text(
+                  {{"v", 1}, {"type", "impossible"}, {"id", id}, {"name", name}, {"why", why}}))
+            : print_line(fmt::format("{:<6}{:<34}{:<20}{}", id, name, "cannot exist", why));
     }
     return ExitCode::ok;
 }
 
 ExitCode run_mutants(const MutantsCommand& command) {
-    if (command.campaigns == std::uint64_t{0} || command.seeds == std::uint64_t{0}) {
-        say("brokersim: zero campaigns or seeds: nothing to run\n");
-        return ExitCode::nothing_ran;
+    if (command.campaigns == 0U || command.seeds == 0U) {
+        fail_with(ExitCode::nothing_ran, "zero campaigns or seeds: nothing to run");
     }
     bool const of_swarm = command.scenario == swarm_name;
     if (command.update && ((!command.scenario.empty() && !of_swarm) || !command.patches.empty())) {
-        say(fmt::format(
-            "brokersim: --update stores only figures of the catalogue, in its own scenarios "
-            "or in {}\n",
-            swarm_name));
-        return ExitCode::usage;
+        fail_with(ExitCode::usage,
+                  "--update stores only figures of the catalogue, in its own scenarios or in {}",
+                  swarm_name);
     }
-    std::uint64_t unusable = 0;
-    auto const patches = patches_for(command, unusable);
-    auto const board = read_board();
-    if (!patches || !board) {
-        return patches ? board.error() : patches.error();
+    Scoreboard const board = read_board();
+    MutantsSummary summary{.seed = command.seed};
+    std::vector<Prepared> const bugs = prepare_all(command, summary);
+    if (command.measures_search()) {
+        return worse(summary.code, measure_detection(bugs, command));
     }
-    if (!command.search.empty() || !command.run_lists.empty()) {
-        return worse(measure_detection(*patches, command),
-                     unusable > 0 ? ExitCode::scenario : ExitCode::ok);
+    std::vector<Measurement> measurements;
+    for (const Prepared& bug : bugs) {
+        measurements.push_back(measurement_of(bug, command));
     }
-    std::string const clean = own_executable();
-    std::vector<Prepared> ready;
-    std::vector<Prepared> unready;
-    for (Prepared& one : prepare(*patches, command, clean)) {
-        (one.readiness == Readiness::ready ? ready : unready).push_back(std::move(one));
+    measure(measurements, command.runner);
+
+    std::vector<MutantScore> scores;
+    for (const auto& [bug, measurement] : std::views::zip(bugs, measurements)) {
+        MutantScore score =
+            score_of(bug.patch, bug.library_file, budget_of(bug, command), measurement.outcomes);
+        add_first_detection(bug, measurement.outcomes, command, score);
+        if (!bug.missing_need.empty() && survives(score) && is_undisturbed(score)) {
+            tell_unmeasured(bug.patch, ExitCode::ok,
+                            fmt::format("{}; found in {} of {} campaigns", bug.missing_need,
+                                        score.figures.found, score.figures.campaigns),
+                            command, summary);
+        } else {
+            scores.push_back(std::move(score));
+        }
     }
-    // Report the mutants that are not ready before measuring, which may take hours.
-    MutantsSummary summary;
-    summary.seed = command.seed;
-    ExitCode code = tell_unready(unready, command, summary);
-    code = unusable > 0 ? worse(code, ExitCode::scenario) : code;
-    StopSignal const stop;
-    std::vector<MutantScore> scores = Session{command, clean, stop}.measure(ready);
-    if (stop.asked()) {
-        say("stopped: nothing was measured\n");
-        return stop.exit_code();
-    }
-    tell_unready(take_inapplicable(ready, scores), command, summary);
-    if (!command.json && !scores.empty()) {
-        std::string const head = score_head();
-        print_text(head);
-    }
+    print_text(command.json || scores.empty() ? "" : score_head());
     for (const MutantScore& score : scores) {
-        code = worse(code, judge(score, *board, summary));
-        tell(score, *board, command);
+        summary.code = worse(summary.code, judge(score, board, summary));
+        const AcceptedScore* const accepted = accepted_of(board, score.patch);
+        command.json ? print_json_line(score_json(score, accepted))
+                     : print_text(score_line(score, accepted));
     }
-    if (scores.empty() && code == ExitCode::ok) {
-        code = ExitCode::nothing_ran;
+    summary.code = worse(summary.code, scores.empty() ? ExitCode::nothing_ran : ExitCode::ok);
+    if (command.update && !update_board(board, scores, of_swarm)) {
+        warn("cannot write {}", board_path);
+        summary.code = worse(summary.code, ExitCode::environment);
     }
-    if (command.update && !update_board(*board, scores, of_swarm)) {
-        say(fmt::format("brokersim: cannot write {}\n", board_path));
-        code = worse(code, ExitCode::environment);
-    }
-    summary.exit_code = static_cast<int>(code);
     if (command.json) {
         print_json_line(to_json(summary));
     }
     say(closing(summary, command));
     for (const MutantScore& score : scores) {
+        const AcceptedScore& figures = score.figures;
         if (score.is_unproven()) {
-            say(fmt::format("unproven: {}: {} of {} seeds were void or inconclusive\n",
-                            score.figures.name, score.voided, score.runs));
+            say("unproven: {}: {} of {} seeds were void or inconclusive\n", figures.name,
+                score.voided, score.runs);
         } else if (survives(score)) {
-            say(fmt::format("survives: {} in {} of {} campaigns of {} seeds of {}\n",
-                            score.figures.name, score.figures.campaigns - score.figures.found,
-                            score.figures.campaigns, score.figures.budget, score.figures.scenario));
+            say("survives: {} in {} of {} campaigns of {} seeds of {}\n", figures.name,
+                figures.campaigns - figures.found, figures.campaigns, figures.budget,
+                figures.scenario);
         }
     }
-    return code;
+    return summary.code;
 }
 
 }  // namespace brokersim

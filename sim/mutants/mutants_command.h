@@ -7,6 +7,7 @@
 #pragma once
 
 #include "sim/process/exit_code.h"
+#include "sim/runner/runner.h"
 
 #include <cstdint>
 #include <optional>
@@ -23,15 +24,17 @@ struct MutantsCommand {
     std::optional<std::uint64_t> campaigns;
     std::optional<std::uint64_t> seeds;  // most seeds per campaign
     std::uint64_t seed = 0;              // base of the campaign seeds; 0: the fixed default
-    std::uint32_t jobs = 0;              // 0: as many as the machine can run
+    RunnerOptions runner;
     bool shrink = false;
     bool update = false;  // store the figures in faults/mutants/scoreboard.json
     bool json = false;
     std::string out = "runs/mutants";
-    // With either of these, the command measures processor time instead of seeds (detection.h).
+    // With either of these, the command measures processor time instead of seeds .
     std::string search;                  // "random" or "guided"
     std::vector<std::string> run_lists;  // files, one for each campaign
     std::int64_t budget_ns = 0;          // of each search
+
+    [[nodiscard]] bool measures_search() const { return !search.empty() || !run_lists.empty(); }
 };
 
 ExitCode list_mutants(const MutantsCommand& command);
@@ -40,5 +43,9 @@ ExitCode list_mutants(const MutantsCommand& command);
 /// or a stale patch; 3, an invalid patch or scenario; 5, nothing was selected; 6, too many void
 /// runs; 75, the machine failed; 77, not built, or built from other sources; 130 or 143, stopped.
 ExitCode run_mutants(const MutantsCommand& command);
+
+struct Prepared;
+/// The part of run_mutants() for --search and --runs. A bug survives if no campaign finds it.
+ExitCode measure_detection(const std::vector<Prepared>& bugs, const MutantsCommand& command);
 
 }  // namespace brokersim

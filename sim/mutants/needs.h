@@ -3,9 +3,7 @@
 #pragma once
 
 #include "scenarios/src/format/scenario.h"
-#include "sim/mutants/patch_file.h"
 
-#include <expected>
 #include <string>
 #include <string_view>
 #include <vector>

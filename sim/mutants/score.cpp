@@ -1,12 +1,12 @@
 // Percentiles, the most frequent detector, and one line of text.
 #include "sim/mutants/score.h"
 
+#include "reports/results/results.h"
 #include "scenarios/src/format/properties.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
-#include <map>
 
 namespace brokersim {
 namespace {
@@ -23,20 +23,6 @@ std::string most_frequent(const std::vector<std::string>& values) {
         }
     }
     return best;
-}
-
-/// The id of the check that fired first. Rule L5 (endless work) is reported as HANG, unless the
-/// leader merely replicates wastefully.
-std::string detector_of(const reports::SeedResult& result) {
-    if (result.violated.empty()) {
-        return "";
-    }
-    auto const is = [&](const char* kind) {
-        return result.signature.find(kind) != std::string::npos;
-    };
-    bool const hung = result.violated.front() == "L5" && !is("L5/repeats") && !is("L5/singles") &&
-                      !is("L5/bytes") && !is("L5/reread");
-    return hung ? "HANG" : result.violated.front();
 }
 
 /// The anomaly that the clients' history alone shows; empty: none.
@@ -69,6 +55,18 @@ std::string seeds_text(std::uint64_t seeds, std::uint64_t budget) {
 }
 
 }  // namespace
+
+std::string detector_of(const reports::SeedResult& result) {
+    if (result.violated.empty()) {
+        return "";
+    }
+    auto const is = [&](const char* kind) {
+        return result.signature.find(kind) != std::string::npos;
+    };
+    bool const hung = result.violated.front() == "L5" && !is("L5/repeats") && !is("L5/singles") &&
+                      !is("L5/bytes") && !is("L5/reread");
+    return hung ? "HANG" : result.violated.front();
+}
 
 bool MutantScore::is_later_than_expected() const {
     return !figures.detector.empty() && !patch.detectors.empty() &&

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "sim/mutants/measure.h"
-#include "sim/mutants/patch_file.h"
+#include "sim/planted/patch_file.h"
 
 #include <cstdint>
 #include <optional>
@@ -69,6 +69,10 @@ struct MutantScore {
     /// Whether more than one run in ten was void or inconclusive; then the figures prove nothing.
     [[nodiscard]] bool is_unproven() const { return voided * 10 > runs; }
 };
+
+/// The id of the check that fired first. Rule L5 (endless work) is reported as HANG, unless the
+/// leader merely replicates wastefully.
+std::string detector_of(const reports::SeedResult& result);
 
 /// The n-th percentile of `values`, by nearest rank; 0 for an empty list.
 std::uint64_t nearest_rank(std::vector<std::uint64_t> values, std::uint64_t percent);

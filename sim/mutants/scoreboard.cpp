@@ -1,9 +1,11 @@
 // Reads and writes the scoreboard, and the JSON lines of `mutants`.
 #include "sim/mutants/scoreboard.h"
 
-#include "files/json_text.h"
+#include "reports/results/stored_members.h"
+#include "sim/mutants/measure.h"
+#include "sim/planted/patch_file.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
 #include <sstream>
@@ -12,10 +14,6 @@ namespace brokersim {
 namespace {
 
 using Json = nlohmann::ordered_json;
-
-std::string line_of(const Json& object) {
-    return object.dump(-1, ' ', false, Json::error_handler_t::replace);
-}
 
 Json head(std::string_view type) {
     return Json{{"v", 1}, {"type", std::string{type}}};
@@ -119,7 +117,8 @@ std::string to_json(const Scoreboard& board) {
     std::string text = "{\"v\": 1, \"mutants\": {";
     std::string_view separator = "\n";
     for (const auto& [name, one] : board) {
-        text += fmt::format("{}{}: {}", separator, Json(name).dump(), line_of(to_object(one)));
+        text += fmt::format("{}{}: {}", separator, Json(name).dump(),
+                            reports::json_text(to_object(one)));
         separator = ",\n";
     }
     return text + "\n}}\n";
@@ -140,16 +139,7 @@ std::string list_line(const PatchFile& patch, const std::string& scenario, bool 
     json["scenario"] = scenario;
     json["budget"] = patch.seeds_max();
     json["built"] = built;
-    return line_of(json);
-}
-
-std::string impossible_line(const std::string& id, const std::string& name,
-                            const std::string& why) {
-    Json json = head("impossible");
-    json["id"] = id;
-    json["name"] = name;
-    json["why"] = why;
-    return line_of(json);
+    return reports::json_text(json);
 }
 
 std::string score_json(const MutantScore& score, const AcceptedScore* accepted) {
@@ -187,7 +177,7 @@ std::string score_json(const MutantScore& score, const AcceptedScore* accepted) 
     }
     json["false_alarms"] = alarms;
     json["repro"] = or_null(score.repro);
-    return line_of(json);
+    return reports::json_text(json);
 }
 
 std::string unmeasured_json(const PatchFile& patch, std::string_view state, std::string_view why) {
@@ -198,7 +188,7 @@ std::string unmeasured_json(const PatchFile& patch, std::string_view state, std:
     json["detected"] = nullptr;
     json["state"] = std::string{state};
     json["why"] = std::string{why};
-    return line_of(json);
+    return reports::json_text(json);
 }
 
 std::string to_json(const MutantsSummary& summary) {
@@ -209,14 +199,12 @@ std::string to_json(const MutantsSummary& summary) {
     }
     json["false_alarms"] = summary.false_alarms;
     json["detectors_changed"] = summary.detectors_changed;
-    json["stale"] = summary.stale;
-    json["not_built"] = summary.not_built;
-    json["not_applicable"] = summary.not_applicable;
+    json.update(summary.unmeasured);
     json["unproven"] = summary.unproven;
     json["differences"] = summary.differences;
     json["seed"] = fmt::format("{:#x}", summary.seed);
-    json["exit_code"] = summary.exit_code;
-    return line_of(json);
+    json["exit_code"] = summary.code;
+    return reports::json_text(json);
 }
 
 std::optional<MinimalSize> parse_shrunk(const std::string& output) {

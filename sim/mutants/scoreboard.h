@@ -2,10 +2,14 @@
 #pragma once
 
 #include "sim/mutants/score.h"
+#include "sim/process/exit_code.h"
 
+#include <cstdint>
 #include <expected>
 #include <map>
+#include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace brokersim {
@@ -22,9 +26,6 @@ std::string to_json(const Scoreboard& board);
 /// exists.
 std::string list_line(const PatchFile& patch, const std::string& scenario, bool built);
 
-/// A line of `mutants list --json` for a known bug that is impossible in this broker.
-std::string impossible_line(const std::string& id, const std::string& name, const std::string& why);
-
 /// A line of `mutants run --json`.
 std::string score_json(const MutantScore& score, const AcceptedScore* accepted);
 /// A line for a mutant without figures: "stale", "not_built" or "not_applicable".
@@ -38,13 +39,13 @@ struct MutantsSummary {
     std::map<std::string, TierCount> tiers;
     std::uint64_t false_alarms = 0;
     std::uint64_t detectors_changed = 0;
-    std::uint64_t stale = 0;
-    std::uint64_t not_built = 0;
-    std::uint64_t not_applicable = 0;
+    /// The mutants without figures, by their state.
+    std::map<std::string, std::uint64_t> unmeasured = {
+        {"stale", 0}, {"not_built", 0}, {"not_applicable", 0}};
     std::uint64_t unproven = 0;
     std::vector<std::string> differences;
     std::uint64_t seed = 0;
-    int exit_code = 0;
+    ExitCode code = ExitCode::ok;
 };
 std::string to_json(const MutantsSummary& summary);
 

@@ -3,22 +3,20 @@
 
 #include "files/text_input.h"
 #include "files/write_file.h"
+#include "reports/results/hex_text.h"
 #include "scenarios/parser.h"
-#include "scenarios/src/format/library.h"
 #include "scenarios/src/format/properties.h"
 #include "scenarios/writer.h"
-#include "sim/harness/scenario_files.h"
 #include "sim/mutants/needs.h"
-#include "sim/mutants/patched_build.h"
 #include "sim/planted/mutant.h"
 #include "sim/planted/mutant_build.h"
-#include "sim/planted/source_id.h"
-#include "sim/process/worker_process.h"
+#include "sim/selection/scenarios.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <filesystem>
+#include <string_view>
 
 namespace brokersim {
 namespace {
@@ -28,17 +26,13 @@ namespace files = std::filesystem;
 constexpr std::string_view folder = "faults/mutants";
 constexpr std::string_view swarm = "scenarios/library/swarm/nightly-swarm.json";
 
-std::expected<PatchFile, ExitCode> read_or_say(const std::string& path, Origin origin) {
-    auto patch = read_patch(path, origin);
-    std::string wrong = patch ? "" : patch.error();
-    for (const std::string& tag : patch ? patch->needs : std::vector<std::string>{}) {
-        wrong = is_need(tag) ? wrong : fmt::format("needs: unknown tag {}", tag);
+PatchFile read_with_needs(const std::string& path, Origin origin) {
+    PatchFile patch = read_patch(path, origin);
+    if (auto const unknown = std::ranges::find_if_not(patch.needs, is_need);
+        unknown != patch.needs.end()) {
+        fail_with(ExitCode::scenario, "{}: needs: unknown tag {}", path, *unknown);
     }
-    if (!wrong.empty()) {
-        say(fmt::format("brokersim: {}: {}\n", path, wrong));
-        return std::unexpected(ExitCode::scenario);
-    }
-    return *patch;
+    return patch;
 }
 
 std::vector<std::string> patches_in(const files::path& where) {
@@ -67,235 +61,109 @@ std::string violated_by(const PatchFile& patch) {
     }
     return "safety";
 }
-
-Prepared& refuse(Prepared& prepared, Readiness readiness, std::string why) {
-    prepared.readiness = readiness;
-    prepared.why = std::move(why);
-    return prepared;
-}
-
-void find_executable(Prepared& prepared, const std::string& clean) {
-    if (prepared.patch.is_catalogued()) {
-        prepared.executable = mutant_executable(prepared.patch.name);
-        if (prepared.executable.empty()) {
-            refuse(prepared, Readiness::not_built, "not built");
-            return;
+std::vector<PatchFile> select_from_catalogue(const MutantsCommand& command) {
+    std::vector<PatchFile> patches = read_catalogue();
+    const std::vector<std::string>& wanted = command.wanted;
+    for (const std::string& word : wanted) {
+        if (!std::ranges::contains(patches, word, &PatchFile::id) &&
+            !std::ranges::contains(patches, word, &PatchFile::name)) {
+            fail_with(ExitCode::usage, "there is no mutant {}; `brokersim mutants list` shows all",
+                      word);
         }
-    } else {
-        auto const tree = find_build_tree(clean);
-        auto const built =
-            tree ? build_patched(prepared.patch, *tree) : std::unexpected(tree.error());
-        if (!built) {
-            refuse(
-                prepared,
-                built.error().code == ExitCode::scenario ? Readiness::wrong : Readiness::not_built,
-                built.error().text);
-            return;
+    }
+    if (wanted.empty() && command.tier.empty() && !command.patches.empty()) {
+        return {};
+    }
+    std::string const tier = !command.tier.empty()                        ? command.tier
+                             : wanted.empty() && command.scenario.empty() ? "smoke"
+                                                                          : "all";
+    std::erase_if(patches, [&](const PatchFile& patch) {
+        bool const is_named =
+            std::ranges::contains(wanted, patch.id) || std::ranges::contains(wanted, patch.name);
+        bool const is_in_tier = tier == "all" || tier == name_of(patch.tier);
+        if (is_named && patch.tier == Tier::dialogue) {
+            warn("no seed finds {}; the dialogue test {} does", patch.id,
+                 patch.detectors.empty() ? "" : patch.detectors.front());
+        } else if (is_named && !is_in_tier) {
+            warn("--tier {} leaves out {}, whose tier is {}", tier, patch.id, name_of(patch.tier));
         }
-        prepared.executable = *built;
-    }
-    if (source_of(prepared.executable) != source_id().source) {
-        refuse(prepared, Readiness::not_built, "built from other sources than this executable");
-    }
+        return !(is_named || wanted.empty()) || !is_in_tier || !patch.is_found_by_seeds();
+    });
+    return patches;
 }
 
-bool write_or_refuse(Prepared& prepared, const files::path& path, const std::string& text) {
-    std::error_code error;
-    files::create_directories(path.parent_path(), error);
-    auto const written = write_file(path.string(), text);
-    if (!written) {
-        refuse(prepared, Readiness::unwritten,
-               fmt::format("{} cannot be written: {}", path.string(), written.error()));
+Scenario parse_or_fail(const std::string& path) {
+    ParseOutcome outcome = parse_scenario(path);
+    if (!outcome.scenario) {
+        throw CommandError{ExitCode::scenario, render_text(outcome.diagnostics, 1)};
     }
-    return written.has_value();
+    return std::move(*outcome.scenario);
 }
 
-/// Writes the scenario file for the mutant, unless the library's file already plants it.
-bool write_overlay(Prepared& prepared, const MutantsCommand& command) {
-    ParseOutcome const under = parse_scenario(prepared.library_file);
-    if (!under.scenario) {
-        refuse(prepared, Readiness::wrong, render_text(under.diagnostics, 1));
-        return false;
-    }
-    bool const as_it_is = under.scenario->plant.empty()
-                              ? false
-                              : mutant_name(under.scenario->plant) == prepared.patch.name;
-    if (as_it_is) {
-        prepared.path = prepared.library_file;
-        return true;
+/// Returns the scenario file to run: the library's if that plants the mutant, else a new one that
+/// extends it.
+std::string write_overlay(const PatchFile& patch, const std::string& library_file,
+                          const Scenario& under, const MutantsCommand& command) {
+    if (mutant_name(under.plant) == patch.name) {
+        return library_file;
     }
     // One folder per scenario, so that replay commands printed by earlier calls stay valid.
-    files::path out = command.out;
-    if (!command.scenario.empty()) {
-        out /= fmt::format("{:016x}", under.scenario->hash);
+    files::path const out =
+        files::path{command.out} / (command.scenario.empty() ? "" : reports::hash_text(under.hash));
+    std::error_code error;
+    files::create_directories(out, error);
+    files::path base = library_file;
+    // A variant of a matrix needs a file of its own, because `extends` does not inherit a matrix.
+    if (under.name.contains('@')) {
+        base = out / (patch.name + "-variant.json");
+        require_written(write_file(base, write_scenario(under)), base);
     }
-    files::path base = prepared.library_file;
-    // A variant of a matrix ('@' in its name) needs a file of its own, because `extends` does not
-    // inherit a matrix.
-    if (under.scenario->name.find('@') != std::string::npos) {
-        base = out / (prepared.patch.name + "-variant.json");
-        if (!write_or_refuse(prepared, base, write_scenario(*under.scenario))) {
-            return false;
-        }
-    }
-    Overlay overlay;
-    overlay.name = prepared.patch.name + "-planted";
-    overlay.base = files::absolute(base)
-                       .lexically_normal()
-                       .lexically_relative(files::absolute(out).lexically_normal())
-                       .string();
-    overlay.under = &*under.scenario;
-    bool const adds_needs = command.scenario.empty() && prepared.patch.scenario.empty();
-    overlay.needs = adds_needs ? prepared.patch.needs : std::vector<std::string>{};
-    overlay.plant = prepared.patch.is_catalogued() ? prepared.patch.name : "";
-    overlay.violates = violated_by(prepared.patch);
-    prepared.path = (out / (overlay.name + ".json")).string();
-    if (!write_or_refuse(prepared, prepared.path, overlay_text(overlay))) {
-        return false;
-    }
-    ParseOutcome const read = parse_scenario(prepared.path);
-    if (!read.scenario) {
-        refuse(prepared, Readiness::wrong, render_text(read.diagnostics, 1));
-        return false;
-    }
-    return true;
-}
-
-/// A need of the mutant that the scenario lacks, in words; empty: none.
-std::string missing_need(const Prepared& prepared, const MutantsCommand& command) {
-    if (command.scenario.empty()) {
-        for (const std::string& tag : prepared.patch.needs) {
-            if (prepared.patch.scenario.empty() && !can_provide(tag)) {
-                return fmt::format("it needs {}, which this build cannot provide", tag);
-            }
-        }
-        return "";
-    }
-    ParseOutcome const asked = parse_scenario(prepared.library_file);
-    for (const std::string& tag : prepared.patch.needs) {
-        if (asked.scenario && !meets(*asked.scenario, tag)) {
-            return fmt::format("it needs {}, which {} does not have", tag, asked.scenario->name);
-        }
-    }
-    return "";
-}
-
-Prepared check_patch(const PatchFile& patch) {
-    Prepared prepared;
-    prepared.patch = patch;
-    std::string const stale = patch.is_catalogued() ? stale_reason(patch, ".") : "";
-    return stale.empty() ? prepared : refuse(prepared, Readiness::stale, stale);
-}
-
-void find_executables(std::vector<Prepared>& all, const std::string& clean) {
-    std::vector<std::string> to_build;
-    for (const Prepared& one : all) {
-        if (one.readiness == Readiness::ready && one.patch.is_catalogued()) {
-            to_build.push_back(one.patch.name);
-        }
-    }
-    build_mutants(std::move(to_build));
-    for (Prepared& one : all) {
-        if (one.readiness == Readiness::ready) {
-            find_executable(one, clean);
-        }
-    }
-}
-
-/// Finds the scenario, and refuses a mutant that is stale or whose needs cannot be provided.
-Prepared check(const PatchFile& patch, const MutantsCommand& command) {
-    Prepared prepared = check_patch(patch);
-    prepared.library_file = scenario_of(patch);
-    if (!command.scenario.empty()) {
-        FoundScenarios const found = find_scenario(command.scenario, library_roots());
-        if (found.paths.size() != 1) {
-            return refuse(
-                prepared, Readiness::wrong,
-                found.error.empty() ? command.scenario + " is not a single scenario" : found.error);
-        }
-        prepared.library_file = found.paths.front();
-    }
-    if (prepared.readiness != Readiness::ready) {
-        return prepared;
-    }
-    prepared.why = missing_need(prepared, command);
-    // A scenario from --scenario still runs: it may find the bug without meeting the needs.
-    if (!prepared.why.empty() && command.scenario.empty()) {
-        prepared.readiness = Readiness::not_applicable;
-    }
-    return prepared;
-}
-
-void warn_of_matrix(const std::string& scenario) {
-    for (const std::string& path : find_scenario(scenario, library_roots()).paths) {
-        std::vector<std::string> const children = parse_scenario(path).children;
-        if (children.size() > 1 && split_child(path).suffix.empty()) {
-            say(fmt::format(
-                "brokersim: of {} variants, only {}@{} runs; name another one likewise\n",
-                children.size(), scenario, children.front()));
-        }
-    }
+    Overlay const overlay{.name = patch.name + "-planted",
+                          .base = files::absolute(base).lexically_normal().lexically_relative(
+                              files::absolute(out).lexically_normal()),
+                          .under = &under,
+                          .needs = command.scenario.empty() && patch.scenario.empty()
+                                       ? patch.needs
+                                       : std::vector<std::string>{},
+                          .plant = patch.is_catalogued() ? patch.name : "",
+                          .violates = violated_by(patch)};
+    std::string path = out / (overlay.name + ".json");
+    require_written(write_file(path, overlay_text(overlay)), path);
+    parse_or_fail(path);
+    return path;
 }
 
 }  // namespace
 
-std::expected<std::vector<PatchFile>, ExitCode> read_catalogue() {
-    std::vector<std::string> const paths = patches_in(folder);
-    if (paths.empty()) {
-        say(
-            fmt::format("brokersim: there are no patches in {}; run this command in a checkout of "
-                        "brokersim\n",
-                        folder));
-        return std::unexpected(ExitCode::nothing_ran);
-    }
+std::vector<PatchFile> read_catalogue() {
     std::vector<PatchFile> patches;
-    for (const std::string& path : paths) {
-        auto patch = read_or_say(path, Origin::catalogue);
-        if (!patch) {
-            return std::unexpected(patch.error());
-        }
-        patches.push_back(std::move(*patch));
+    for (const std::string& path : patches_in(folder)) {
+        patches.push_back(read_with_needs(path, Origin::catalogue));
+    }
+    if (patches.empty()) {
+        fail_with(ExitCode::nothing_ran,
+                  "there are no patches in {}; run this command in a checkout of brokersim",
+                  folder);
     }
     return patches;
 }
 
-std::expected<std::vector<PatchFile>, ExitCode> select(const std::vector<PatchFile>& catalogue,
-                                                       const MutantsCommand& command) {
-    for (const std::string& word : command.wanted) {
-        bool const known = std::any_of(
-            catalogue.begin(), catalogue.end(),
-            [&](const PatchFile& patch) { return patch.id == word || patch.name == word; });
-        if (!known) {
-            say(fmt::format(
-                "brokersim: there is no mutant {}; `brokersim mutants list` shows all\n", word));
-            return std::unexpected(ExitCode::usage);
+std::vector<PatchFile> select_patches(const MutantsCommand& command, ExitCode& code) {
+    std::vector<PatchFile> patches = select_from_catalogue(command);
+    for (const std::string& given : command.patches) {
+        std::error_code error;
+        for (const std::string& path :
+             files::is_directory(given, error) ? patches_in(given) : std::vector{given}) {
+            code = worse(code, reporting_errors([&] {
+                             patches.push_back(read_with_needs(path, Origin::outside));
+                             return ExitCode::ok;
+                         }));
         }
     }
-    bool const only_outside =
-        command.wanted.empty() && command.tier.empty() && !command.patches.empty();
-    // Default: the smoke tier; with --scenario, every mutant.
-    std::string const fallback =
-        !command.wanted.empty() || !command.scenario.empty() ? "all" : "smoke";
-    std::string const tier = command.tier.empty() ? fallback : command.tier;
-    std::vector<PatchFile> chosen;
-    for (const PatchFile& patch : catalogue) {
-        bool const named =
-            command.wanted.empty() ||
-            std::any_of(command.wanted.begin(), command.wanted.end(), [&](const std::string& word) {
-                return patch.id == word || patch.name == word;
-            });
-        bool const in_tier = tier == "all" || tier == name_of(patch.tier);
-        if (named && in_tier && patch.is_found_by_seeds() && !only_outside) {
-            chosen.push_back(patch);
-        } else if (named && patch.tier == Tier::dialogue && !command.wanted.empty()) {
-            say(fmt::format("brokersim: no seed finds {}; the dialogue test {} does\n", patch.id,
-                            patch.detectors.empty() ? "" : patch.detectors.front()));
-        } else if (named && !in_tier && !command.wanted.empty()) {
-            say(fmt::format("brokersim: --tier {} leaves out {}, whose tier is {}\n", tier,
-                            patch.id, name_of(patch.tier)));
-        }
+    if (patches.empty()) {
+        fail_with(worse(code, ExitCode::nothing_ran), "no mutants selected");
     }
-    return chosen;
+    return patches;
 }
 
 std::vector<ImpossibleBug> read_impossible() {
@@ -314,28 +182,6 @@ std::vector<ImpossibleBug> read_impossible() {
     return bugs;
 }
 
-std::vector<PatchFile> read_outside(const MutantsCommand& command, std::uint64_t& unusable) {
-    std::vector<std::string> paths;
-    for (const std::string& path : command.patches) {
-        std::error_code error;
-        if (!files::is_directory(path, error)) {
-            paths.push_back(path);
-            continue;
-        }
-        std::vector<std::string> const inside = patches_in(path);
-        paths.insert(paths.end(), inside.begin(), inside.end());
-    }
-    std::vector<PatchFile> patches;
-    for (const std::string& path : paths) {
-        if (auto patch = read_or_say(path, Origin::outside)) {
-            patches.push_back(std::move(*patch));
-        } else {
-            ++unusable;
-        }
-    }
-    return patches;
-}
-
 std::string scenario_of(const PatchFile& patch) {
     if (patch.scenario.empty()) {
         return std::string{swarm};
@@ -345,48 +191,34 @@ std::string scenario_of(const PatchFile& patch) {
     return files::exists(in_library, error) ? in_library.string()
                                             : (files::path{"scenarios"} / patch.scenario).string();
 }
-
-std::vector<Prepared> prepare(const std::vector<PatchFile>& patches, const MutantsCommand& command,
-                              const std::string& clean) {
-    if (!command.scenario.empty()) {
-        warn_of_matrix(command.scenario);
+Prepared prepare(const PatchFile& patch, const MutantsCommand& command) {
+    Prepared prepared{patch, {.bug = patch.name, .patch = patch.is_catalogued() ? "" : patch.path}};
+    if (std::string const stale = patch.is_catalogued() ? stale_reason(patch, ".") : "";
+        !stale.empty()) {
+        throw CommandError{ExitCode::finding, stale};
     }
-    std::vector<Prepared> prepared;
-    for (const PatchFile& patch : patches) {
-        prepared.push_back(check(patch, command));
-    }
-    find_executables(prepared, clean);
-    for (Prepared& one : prepared) {
-        if (one.readiness == Readiness::ready) {
-            write_overlay(one, command);
+    if (!command.measures_search()) {
+        prepared.library_file =
+            command.scenario.empty() ? scenario_of(patch) : scenario_file(command.scenario);
+        Scenario const under = parse_or_fail(prepared.library_file);
+        for (const std::string& tag : patch.needs) {
+            if (command.scenario.empty() && patch.scenario.empty() && !can_provide(tag)) {
+                fail_with(ExitCode::ok, "it needs {}, which this build cannot provide", tag);
+            }
+            // That scenario still runs: it may find the bug without meeting the needs.
+            if (!command.scenario.empty() && prepared.missing_need.empty() && !meets(under, tag)) {
+                prepared.missing_need =
+                    fmt::format("it needs {}, which {} does not have", tag, under.name);
+            }
         }
+        prepared.request.path = write_overlay(patch, prepared.library_file, under, command);
+    }
+    prepared.request.executable =
+        patch.is_catalogued() ? current_mutant(patch.name) : build_patched(patch);
+    if (prepared.request.executable.empty()) {
+        fail_with(ExitCode::unsupported, "not built from the sources of this executable");
     }
     return prepared;
-}
-
-std::vector<Prepared> prepare_executables(const std::vector<PatchFile>& patches,
-                                          const std::string& clean) {
-    std::vector<Prepared> prepared;
-    std::ranges::transform(patches, std::back_inserter(prepared), check_patch);
-    find_executables(prepared, clean);
-    return prepared;
-}
-
-ExitCode exit_code_of(Readiness readiness) {
-    switch (readiness) {
-        case Readiness::ready:
-        case Readiness::not_applicable:
-            break;
-        case Readiness::stale:
-            return ExitCode::finding;
-        case Readiness::wrong:
-            return ExitCode::scenario;
-        case Readiness::unwritten:
-            return ExitCode::environment;
-        case Readiness::not_built:
-            return ExitCode::unsupported;
-    }
-    return ExitCode::ok;
 }
 
 }  // namespace brokersim

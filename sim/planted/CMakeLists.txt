@@ -1,5 +1,5 @@
 brokersim_library(brokersim_planted brokersim::planted NOT_IN_RUNS
-    SOURCES mutant.cpp mutant_build.cpp source_id.cpp
+    SOURCES mutant.cpp mutant_build.cpp patch_file.cpp source_id.cpp
     LINK brokersim::process brokersim::faults)
 
 add_custom_target(brokersim_source_id

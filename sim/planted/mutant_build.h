@@ -1,10 +1,9 @@
-// Builds the program of a planted bug on demand, when a scenario first plants that bug.
+// Builds the program of a planted bug on demand, from the catalogue or from any patch.
 #pragma once
 
-#include "sim/process/run_program.h"
+#include "sim/planted/patch_file.h"
 
 #include <string>
-#include <string_view>
 #include <vector>
 
 namespace brokersim {
@@ -20,24 +19,24 @@ std::string how_to_build_mutants();
 bool can_build_mutants();
 
 /// Builds the named planted bugs unless their programs are current, and prints why any of them
-/// failed, for example because its patch no longer applies. Does nothing outside a build folder.
+/// failed, for example because its patch no longer applies. Skips empty names. Does nothing outside
+/// a build folder.
 void build_mutants(std::vector<std::string> names);
 
 /// Builds the planted bug with the source lines that a debugger needs, if this is a checkout.
 /// Returns the path of that program, or else current_mutant().
 std::string mutant_for_debugger(const std::string& name);
 
+/// Builds brokersim with a patch from outside the catalogue, within the build folder, and returns
+/// its path. Fails with `scenario` if the patch does not apply or compile, and else with
+/// `unsupported`.
+std::string build_patched(const PatchFile& patch);
+
 /// Builds a target of ninja, if this is a build folder. Returns why that failed, or "".
 std::string build_target(const std::string& target);
 
-/// Runs ninja with as many compilers as fit; its own default ignores memory limits. Prints its
-/// progress every ten seconds.
-Captured run_ninja(const std::string& folder, const std::vector<std::string>& arguments);
-
-/// The path of brokersim-search, whose broker reports its coverage. Builds it if necessary. Empty
-/// if there is none of the same sources as this program.
+/// The path of brokersim-search, whose broker reports its coverage. Builds it if necessary. Fails
+/// with `unsupported` if there is none of the same sources as this program.
 std::string search_executable();
-inline constexpr std::string_view search_is_missing =
-    "brokersim-search is not beside this program, or was built from other sources";
 
 }  // namespace brokersim

@@ -1,5 +1,9 @@
 brokersim_library(brokersim_process brokersim::process NOT_IN_RUNS
-    SOURCES cgroup_limits.cpp colour.cpp exit_code.cpp next_build.cpp own_executable.cpp pool.cpp
-            print.cpp process_clock.cpp run_program.cpp run_progress.cpp stop_signal.cpp
-            subprocess.cpp watched_process.cpp worker_count.cpp worker_process.cpp
+    SOURCES cgroup_limits.cpp exit_code.cpp own_executable.cpp print.cpp process_clock.cpp
+            run_program.cpp run_progress.cpp stop_signal.cpp subprocess.cpp watched_process.cpp
+            worker_count.cpp workers.cpp
     LINK brokersim::files brokersim::engine)
+# Apart from the rest, because brokersim::sim offers it to programs without the command line.
+brokersim_library(brokersim_temporary_file brokersim::temporary_file NOT_IN_RUNS
+    SOURCES temporary_file.cpp
+    LINK brokersim::engine)

@@ -2,12 +2,11 @@
 #include "sim/process/exit_code.h"
 
 #include "files/output.h"
-#include "sim/process/exit_code_table.h"
+#include "sim/process/print.h"
 
 #include <algorithm>
 #include <cstdio>
 #include <iostream>
-#include <new>
 #include <system_error>
 
 namespace brokersim {
@@ -23,10 +22,21 @@ ExitCode worse(ExitCode a, ExitCode b) {
     return std::min(priority(a), priority(b))->code;
 }
 
+ExitCode reporting_errors(const std::function<ExitCode()>& work) {
+    try {
+        return work();
+    } catch (const CommandError& error) {
+        if (std::string_view const text = error.what(); !text.empty()) {
+            say("brokersim: {}{}", text, text.ends_with('\n') ? "" : "\n");
+        }
+        return error.code;
+    }
+}
+
 ExitCode finish_process(const std::function<ExitCode()>& work) {
     ExitCode code = ExitCode::environment;
     try {
-        code = work();
+        code = reporting_errors(work);
     } catch (const std::bad_alloc&) {
         std::fputs("brokersim: out of memory\n", stderr);
     } catch (const std::system_error& error) {

@@ -4,11 +4,16 @@
 #include "files/installation.h"
 #include "files/text_input.h"
 #include "sim/process/environment.h"
+#include "sim/process/exit_code.h"
 #include "sim/process/print.h"
+#include "sim/process/subprocess.h"
 #include "sim/process/wall_clock.h"
 
+#include <csignal>
 #include <cstdlib>
+#include <optional>
 #include <sys/resource.h>
+#include <variant>
 
 namespace brokersim {
 namespace {
@@ -60,14 +65,6 @@ private:
     sigset_t former_{};
     int relayed_ = 0;
 };
-
-/// Whether a debugger or valgrind observes this process. Neither would look at a child.
-bool is_debugged() {
-    std::string const status = read_bytes("/proc/self/status").value_or("");
-    return (status.find("TracerPid:") != std::string::npos &&
-            status.find("TracerPid:\t0\n") == std::string::npos) ||
-           environment("LD_PRELOAD").find("vgpreload") != std::string::npos;
-}
 
 /// Ends this process as its child ended, but leaves the child's core file alone.
 [[noreturn]] void die_of(int number) {
@@ -122,6 +119,13 @@ std::optional<ExitCode> run_watched(const std::function<ExitCode()>& work, const
 
 }  // namespace
 
+bool is_debugged() {
+    std::string const status = read_bytes("/proc/self/status").value_or("");
+    return (status.find("TracerPid:") != std::string::npos &&
+            status.find("TracerPid:\t0\n") == std::string::npos) ||
+           environment("LD_PRELOAD").find("vgpreload") != std::string::npos;
+}
+
 ExitCode supervise(const std::function<ExitCode()>& work, const OnHang& on_hang,
                    const OnTimeout& on_timeout) {
     std::optional<ExitCode> const code =
@@ -147,23 +151,25 @@ void become_executable(const std::string& path, const std::vector<std::string>& 
     replace_process(other_build(path, arguments));
 }
 
-Captured run_captured(const std::vector<std::string>& command, Streams streams,
-                      const StopSignal* stop, const std::function<void(std::string_view)>& watch) {
+Captured run_captured(const std::vector<std::string>& command, CaptureOptions options) {
     using Errors = SubprocessOptions::Errors;
     Subprocess child{Program{command.front(), command},
-                     {.output = SubprocessOptions::Output::pipe,
-                      .errors = streams == Streams::both ? Errors::with_output : Errors::inherited,
+                     {.input = SubprocessOptions::Input::pipe,
+                      .output = SubprocessOptions::Output::pipe,
+                      .errors = options.with_errors ? Errors::with_output : Errors::inherited,
                       .parent_death_signal = SIGTERM}};
+    child.write(options.input);
+    child.close_input();
     std::string output;
     while (child.has_output()) {
-        if (stop != nullptr && stop->asked()) {
+        if (options.stop != nullptr && options.stop->asked()) {
             child.signal(SIGTERM);
-            stop = nullptr;
+            options.stop = nullptr;
         }
         Subprocess::wait_for_output({&child});
         child.read(output);
-        if (watch) {
-            watch(output);
+        if (options.watch) {
+            options.watch(output);
         }
     }
     return {child.wait().shell_code(), std::move(output)};

@@ -1,13 +1,12 @@
 // Lets a child process do the work of a command, or a part of it, and waits for the child.
 #pragma once
 
-#include "sim/process/exit_code.h"
 #include "sim/process/stop_signal.h"
 #include "sim/process/watched_process.h"
 
-#include <cstdint>
 #include <functional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace brokersim {
@@ -15,6 +14,9 @@ namespace brokersim {
 /// Reports that the watchdog has killed the work, and returns the exit code of the command.
 using OnHang = std::function<ExitCode(const Hang& hang)>;
 using OnTimeout = std::function<ExitCode()>;
+
+/// Whether a debugger or valgrind observes this process. Neither would look at a child.
+bool is_debugged();
 
 /// Runs `work` in a watched child and returns its exit code, or that of a handler, or 75 if the
 /// child was killed from outside. SIGINT and SIGTERM go to the child. If the child dies of another
@@ -36,11 +38,15 @@ struct Captured {
     int code = 0;        // 127: the command did not start; 128 + N: signal N ended it
     std::string output;  // stdout and stderr, or stdout alone
 };
-enum class Streams : std::uint8_t { both, output_only };
-/// Runs a command found by its path or in PATH, and keeps what it prints. Sends it SIGTERM when
-/// `stop` is asked. Shows `watch` all of the output whenever it may have grown.
-Captured run_captured(const std::vector<std::string>& command, Streams streams = Streams::both,
-                      const StopSignal* stop = nullptr,
-                      const std::function<void(std::string_view)>& watch = {});
+struct CaptureOptions {
+    bool with_errors = true;           // false: stderr is that of this process
+    std::string input = {};            // the command must read all of it before it writes much
+    const StopSignal* stop = nullptr;  // when it is asked, the command gets SIGTERM
+    /// Sees all of the output whenever it may have grown.
+    std::function<void(std::string_view)> watch = {};
+};
+
+/// Runs a command found by its path or in PATH, and keeps what it prints.
+Captured run_captured(const std::vector<std::string>& command, CaptureOptions options = {});
 
 }  // namespace brokersim

@@ -125,12 +125,17 @@ Subprocess::Subprocess(const Program& program, const SubprocessOptions& options)
 Subprocess::Subprocess(const std::function<int()>& work, const SubprocessOptions& options) {
     // Flush before the fork, or both processes would write the buffered text.
     std::fflush(stdout);
-    std::array out{-1, -1};  // the read end and the write end
+    std::array in{-1, -1};  // the read end and the write end
+    std::array out{-1, -1};
     Birth birth{options};
+    bool const is_fed = options.input == SubprocessOptions::Input::pipe;
     bool const is_piped = options.output == SubprocessOptions::Output::pipe;
-    pid_ = !is_piped || pipe2(out.data(), O_CLOEXEC) == 0 ? fork() : -1;
+    bool const has_pipes = (!is_fed || pipe2(in.data(), O_CLOEXEC) == 0) &&
+                           (!is_piped || pipe2(out.data(), O_CLOEXEC) == 0);
+    pid_ = has_pipes ? fork() : -1;
     if (pid_ == 0) {
         [&]() noexcept {
+            dup2(is_fed ? in[0] : STDIN_FILENO, STDIN_FILENO);
             dup2(is_piped ? out[1] : STDOUT_FILENO, STDOUT_FILENO);
             birth.set_up_child();
             _exit(work());
@@ -139,7 +144,9 @@ Subprocess::Subprocess(const std::function<int()>& work, const SubprocessOptions
     if (pid_ < 0) {
         status_ = ExitStatus{ExitStatus::Kind::refused, errno};
     }
+    close_descriptor(in[0]);
     close_descriptor(out[1]);
+    input_ = in[1];
     output_ = out[0];
     fcntl(output_, F_SETFL, O_NONBLOCK);
 }
@@ -152,6 +159,10 @@ Subprocess::~Subprocess() {
 
 bool Subprocess::write(const std::string& text) const {
     return ::write(input_, text.data(), text.size()) == static_cast<ssize_t>(text.size());
+}
+
+void Subprocess::close_input() {
+    close_descriptor(input_);
 }
 
 void Subprocess::read(std::string& text) {

@@ -64,7 +64,7 @@ public:
     /// Starts a program. Safe in a process with threads. A failure to start shows in the status.
     Subprocess(const Program& program, const SubprocessOptions& options);
     /// Runs `work` in a copy of this process, which exits with its result. The child never returns
-    /// into the caller: an exception aborts it. It inherits its input and its process group.
+    /// into the caller: an exception aborts it. It inherits its process group.
     Subprocess(const std::function<int()>& work, const SubprocessOptions& options);
     Subprocess(const Subprocess&) = delete;
     Subprocess& operator=(const Subprocess&) = delete;
@@ -78,6 +78,7 @@ public:
 
     /// Writes to the input pipe; returns false if the child has closed it and SIGPIPE is ignored.
     bool write(const std::string& text) const;
+    void close_input();
     /// Appends to `text` all that has arrived in the output pipe. Does not block.
     void read(std::string& text);
     /// Whether there is an output pipe whose end read() has not reached.

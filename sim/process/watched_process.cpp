@@ -95,13 +95,17 @@ std::vector<WatchedProcess::News> WatchedProcess::poll(
     }
     std::vector<News> news(children.size());
     for (std::size_t const i : Subprocess::wait_for_output(processes)) {
-        news[i].lines = children[i]->read_lines();
+        std::string& text = children[i]->partial_line_;
+        children[i]->process_.read(text);
+        if (text.ends_with('\n')) {
+            text.pop_back();
+            news[i].line = std::exchange(text, {});
+        }
     }
     for (std::size_t i = 0; i < children.size(); ++i) {
-        if (!children[i]->process_.has_output()) {
-            news[i].end = children[i]->process_.wait();
-        } else if (news[i].lines.empty()) {
-            news[i].end = children[i]->run_watchdog();
+        Subprocess& process = children[i]->process_;
+        if (!news[i].line) {
+            news[i].end = process.has_output() ? children[i]->run_watchdog() : process.wait();
         }
     }
     return news;
@@ -112,16 +116,9 @@ std::optional<ProcessEnd> WatchedProcess::check() {
     return status ? *status : run_watchdog();
 }
 
-std::vector<std::string> WatchedProcess::read_lines() {
-    process_.read(partial_line_);
-    std::vector<std::string> lines;
-    std::size_t begin = 0;
-    for (std::size_t end = 0; (end = partial_line_.find('\n', begin)) != std::string::npos;
-         begin = end + 1) {
-        lines.push_back(partial_line_.substr(begin, end - begin));
-    }
-    partial_line_.erase(0, begin);
-    return lines;
+Hang WatchedProcess::last_event() const {
+    const RunProgress& at = *shared_.progress;
+    return {at.seed, at.event, at.time_ns, at.kind, at.target};
 }
 
 std::optional<ProcessEnd> WatchedProcess::run_watchdog() {
@@ -135,8 +132,7 @@ std::optional<ProcessEnd> WatchedProcess::run_watchdog() {
         return std::nullopt;
     }
     process_.kill();
-    const RunProgress& at = *shared_.progress;
-    return hangs ? ProcessEnd{Hang{at.seed, at.event, at.time_ns, at.kind, at.target}} : TimedOut{};
+    return hangs ? ProcessEnd{last_event()} : TimedOut{};
 }
 
 bool WatchedProcess::is_stuck() {

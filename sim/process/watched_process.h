@@ -21,7 +21,7 @@
 
 namespace brokersim {
 
-/// An event that does not end.
+/// The event in which a child hangs, or has died.
 struct Hang {
     std::uint64_t seed = 0;
     std::uint64_t event = 0;
@@ -46,9 +46,11 @@ public:
     /// Starts a timeout now, in place of any earlier one.
     void set_timeout(std::int64_t timeout_ns);
 
+    [[nodiscard]] Hang last_event() const;
+
     struct News {
-        std::vector<std::string> lines;  // complete lines from the output pipe
-        std::optional<ProcessEnd> end;   // follows these lines
+        std::optional<std::string> line;  // the output since the last news, once it ends a line
+        std::optional<ProcessEnd> end;    // only without a line
     };
     /// Waits up to 0.1 s for output of the children, then returns the news of each, in order.
     static std::vector<News> poll(const std::vector<WatchedProcess*>& children);
@@ -71,7 +73,6 @@ private:
         RunProgress* progress = nullptr;
     };
 
-    std::vector<std::string> read_lines();
     std::optional<ProcessEnd> run_watchdog();
     bool is_stuck();
     bool is_timed_out();

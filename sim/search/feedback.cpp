@@ -13,7 +13,7 @@
 namespace brokersim {
 
 std::string write_feedback(const Feedback& feedback) {
-    std::string line = fmt::format("~ {}", feedback.cpu_ns);
+    std::string line = fmt::format("{}", feedback.cpu_ns);
     for (const Sighting& each : feedback.sightings) {
         fmt::format_to(std::back_inserter(line), " {} {} {}", each.feature.number(), each.runs,
                        each.at.nanoseconds());
@@ -21,11 +21,7 @@ std::string write_feedback(const Feedback& feedback) {
     return line;
 }
 
-std::optional<Feedback> read_feedback(std::string_view line) {
-    if (!line.starts_with("~ ")) {
-        return std::nullopt;
-    }
-    line.remove_prefix(2);
+Feedback read_feedback(std::string_view line) {
     auto const read = [&line](auto& number) {
         auto const [end, error] = std::from_chars(line.begin(), line.end(), number);
         line = end == line.end() ? std::string_view{} : std::string_view{end + 1, line.end()};

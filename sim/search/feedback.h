@@ -47,10 +47,9 @@ struct Feedback {
     std::vector<Sighting> sightings;
 };
 
-/// One line, for the pipe from a worker.
+/// For the outcome of a worker.
 [[nodiscard]] std::string write_feedback(const Feedback& feedback);
-/// nullopt: the line is of another kind.
-[[nodiscard]] std::optional<Feedback> read_feedback(std::string_view line);
+[[nodiscard]] Feedback read_feedback(std::string_view line);
 
 /// Observes the runs of one process. A run has some ten thousand features, nearly all of them
 /// common, so it reports a feature only when the count of its runs has grown by a sixteenth.

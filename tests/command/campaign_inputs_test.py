@@ -188,12 +188,10 @@ import json, sys
 if sys.argv[1] == "source":
     print("{source}")
 for line in sys.stdin if sys.argv[1] == "worker" else []:
-    if line.startswith("run "):
-        print(json.dumps(dict(
-            v=1, type="seed", scenario="{bug}", scenario_hash="h", mutant="{bug}", seed="0x1",
-            k=int(line.split()[2]), verdict="fail", expected=True, violated=["R16"], probes=[],
-            signature="{bug}:R16/x/none", events=1, virtual_ns=1, faults={{}}, trace_hash="1")))
-        print("done", flush=True)
+    print(json.dumps(dict(
+        scenario="{bug}", scenario_hash="h", mutant="{bug}", seed="0x1", verdict="fail",
+        expected=True, violated=["R16"], probes=[], signature="{bug}:R16/x/none", events=1,
+        virtual_ns=1, faults={{}}, fates=[], trace_hash="1")), flush=True)
 """)
         worker.chmod(0o755)
     return folder

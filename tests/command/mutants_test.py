@@ -8,7 +8,7 @@ import subprocess
 import pytest
 
 from environment import BROKERSIM, MUTANTS, ROOT
-from support import run
+from support import pasted, run
 
 pytestmark = pytest.mark.targets("mutants")
 
@@ -245,6 +245,11 @@ def test_outside(tmp_path):
                      tmp_path / "outside")
     assert result.returncode == 0 and lines_of(result)[0]["detected"], \
         "a bug from outside is built and found"
+    again = pasted(lines_of(result)[0]["repro"])
+    assert again.returncode == 0 and again.stderr.endswith(f" --patch {bug}\n"), \
+        "`run --patch` finds it, too, and its command names the patch"
+    counted = run("scenario", "preview", "base-one-broker", "--patch", bug, "--seeds", 2, "--json")
+    assert json.loads(counted.stdout)["fail"] == 2, "and so does a preview"
     none = patch("changes-nothing", source.replace(stamp, "0 + " + stamp, 1))
     result = mutants("run", "--patch", none, "--campaigns", 1, "--seeds", 2, "--out",
                      tmp_path / "outside")

@@ -78,6 +78,6 @@ def test_variants_against_a_planted_bug(tmp_path):
 
     found, missed = score(f"{path}@durability=fsync"), score(path)
     assert found.returncode == 0, "the named variant runs"
-    assert missed.returncode == 1 and "@durability=none runs" in missed.stderr, "or the first"
+    assert missed.returncode == 1 and "@durability=none\n" in missed.stderr, "or the first"
     line = json.loads(found.stdout.splitlines()[0])["repro"]
     assert pasted(line).returncode == 1, "the earlier command still fails"

@@ -169,9 +169,11 @@ def test_author(tmp_path):
                               timeout=300, check=False)
 
     text = json.load(open(os.path.join(own, path)))
-    json.dump({**text, "tags": ["regressions"]}, open(os.path.join(own, path), "w"))
+    json.dump({**text, "tags": ["regressions"],
+               "expect": {**text["expect"], "max_ack_gap": "1ms"}},
+              open(os.path.join(own, path), "w"))
     for seed in ("0x2a", "0x2b", "0x2a"):
-        brokersim_there("bundle", path, "--seed", seed, "--out", "found")
+        brokersim_there("run", path, "--seed", seed, "--out", "found")
         bundle = next(os.path.join("found", sub, f"{int(seed, 16):016x}")
                       for sub in os.listdir(os.path.join(own, "found")))
         pinned_one = brokersim_there("regress", "--pin", bundle)

@@ -2,6 +2,7 @@
 
 import json
 import os
+import re
 import shutil
 import signal
 import subprocess
@@ -12,7 +13,7 @@ from pathlib import Path
 import pytest
 
 from environment import BROKERSIM, ROOT
-from support import campaign, run, summary
+from support import SMALL, campaign, run, stuck_scenario, summary
 
 
 def processor_ticks(pid):
@@ -106,24 +107,17 @@ def test_two_processes_disagree(tmp_path):
 import json, os, signal, sys
 if sys.argv[1] == "source":
     sys.exit(print("{source}"))
-if sys.argv[1] != "worker":
-    sys.exit(42)
 other = "{other}" if os.environ.get("TZ") == "Pacific/Chatham" else "same"
 for line in sys.stdin:
-    if not line.startswith("run "):
-        continue
-    k = int(line.split()[2])
-    print("@", k, flush=True)
     if other == "death":
         os.kill(os.getpid(), signal.SIGSEGV)
-    seed = dict(v=1, type="seed", scenario="s", scenario_hash="h", mutant="ack-on-write", k=k,
+    seed = dict(scenario="s", scenario_hash="h", mutant="ack-on-write", fates=[],
                 seed="0x1", verdict="fail", expected=True, violated=["R16"], probes=[],
                 signature="ack-on-write:R16/x/none", events=1, virtual_ns=1, faults={{}},
                 trace_hash="2" if other == "hash" else "1")
     if ("{other}", other) == ("late", "same"):
         seed.update(verdict="inconclusive", expected=False, trace_hash="0")
     print(json.dumps(seed), flush=True)
-    print("done", flush=True)
 """)
         worker.chmod(0o755)
         planted = "scenarios/library/canaries/ack-on-write.json"
@@ -132,6 +126,52 @@ for line in sys.stdin:
                                 capture_output=True, text=True, timeout=100)
         assert result.returncode == code and ("NOT DETERMINISTIC" in result.stderr) == \
             (code == 4), f"the second process: {other}: {result.stderr}"
-    odd = subprocess.run([folder / "brokersim", "run", planted], cwd=ROOT, capture_output=True,
-                         text=True, timeout=100)
-    assert odd.returncode == 70, "a child that ends with an unknown code is an error of the harness"
+
+
+@pytest.mark.parametrize("end, code, says", [
+    ("kill -SEGV $$", 1, "CRASH/SIGSEGV/none"), ("exit 42", 1, "CRASH/exit.42/none"),
+    ("exit 70", 70, "exit code 70"), ("kill -KILL $$", 75, "killed from outside")])
+def test_run_whose_worker_ends(tmp_path, end, code, says):
+    """As in a campaign, a crash is a finding with a bundle, and trouble of the machine is none."""
+    (tmp_path / "mutants").mkdir()
+    worker = tmp_path / "mutants/brokersim-ack-on-write"
+    worker.write_text(f"#!/bin/sh\n[ $1 = worker ] && {end}\necho {run('source').stdout}")
+    worker.chmod(0o755)
+    done = subprocess.run([shutil.copy(BROKERSIM, tmp_path), "run", "ack-on-write", "--out",
+                           tmp_path / "out"], cwd=ROOT, capture_output=True, text=True, timeout=100)
+    assert done.returncode == code and says in done.stderr, done.stderr
+    assert len(list(tmp_path.glob("out/*/*/repro.json"))) == (code == 1)
+
+
+def test_jobs_change_no_output(tmp_path):
+    stuck, pins = stuck_scenario(tmp_path), tmp_path / "pins"
+    for seed in range(3):
+        run("run", stuck, "--seed", seed, "--out", tmp_path / f"found-{seed}")
+        run("regress", "--pins", pins, "--pin", *tmp_path.glob(f"found-{seed}/*/*"))
+    for words in (("run", SMALL, stuck, "--seeds", 9, "--counters", "--out", tmp_path / "out"),
+                  ("scenario", "preview", stuck, "--seeds", 9), ("regress", "--pins", pins)):
+        one, three = (run(*words, "-j", jobs) for jobs in (1, 3))
+        assert "to reproduce it:" in one.stderr, f"{words[0]} reports the failure"
+        assert without_times(one) == without_times(three)
+
+
+def without_times(done):
+    return done.returncode, re.sub(r"(after )?\d+ ms ", "", done.stdout + done.stderr)
+
+
+def test_limits_of_every_command(tmp_path):
+    long = tmp_path / "long.json"
+    long.write_text(json.dumps({"format": 1, "name": "long", "why": "A test.",
+                                "extends": "base-three-brokers", "run": {"virtual_time": "10h"}}))
+    for words in (("run", long), ("scenario", "preview", long)):
+        done = run(*words, "--seeds", 1, "--timeout", "10ms")
+        assert "1 inconclusive" in done.stdout + done.stderr
+
+
+def test_progress_of_a_run():
+    with subprocess.Popen([BROKERSIM, "run", SMALL / "small-alone.json", "--seeds", "1000000",
+                           "--progress", "bar"], stderr=subprocess.PIPE) as process:
+        shown = process.stderr.read1()
+        process.terminate()
+        assert re.match(rb"small-alone: \d+ of 1000000 seeds", shown)
+        assert process.stderr.read().startswith(b"\r\x1b[K"), "the next line erases it"

@@ -6,8 +6,8 @@
 #include "scenarios/parser.h"
 #include "scenarios/src/format/systems.h"
 #include "sim/enumerate/log_enumeration.h"
-#include "sim/harness/seed_plan.h"
 #include "sim/run.h"
+#include "sim/selection/expectations.h"
 #include "sim/systems/broker/plain_broker.h"
 
 #include <fmt/core.h>
@@ -21,7 +21,7 @@ using namespace brokersim;
 
 void print_runs(const Scenario& scenario, std::uint64_t seed, std::uint64_t count) {
     for (std::uint64_t k = 0; k < count; ++k) {
-        RunResult const result = run_once(scenario, SeedPlan::seed_of(seed, k));
+        RunResult const result = run_once(scenario, derived_seed(seed, k));
         fmt::print("{} {:#x} {:016x} {} {}\n", scenario.name, result.seed, result.trace_hash,
                    result.events, name_of(result.verdict));
     }

@@ -44,7 +44,7 @@ SCENARIOS = {
 }
 
 KERNEL = {"engine", "devices", "rules", "faults", "kernel"}
-HARNESS = {"process", "planted", "harness"}
+RUNNER = {"process", "planted", "selection", "findings", "runner"}
 # The simulator, from the bottom up: which of its rooms a room may include from.
 ROOMS = {
     "engine": set(),
@@ -61,15 +61,17 @@ ROOMS = {
     "enumerate": {"engine", "devices", "clients", "world", "run"},
     "process": {"engine"},
     "planted": {"process"},
-    "harness": {"engine", "rules", "run", "process", "planted"},
+    "selection": {"run", "process", "planted"},
+    "findings": {"engine", "rules", "run", "process", "planted", "selection"},
+    "runner": {"engine", "rules", "run"} | RUNNER,
     "coverage": {"process"},
-    "locate": {"engine", "rules", "run", "coverage"} | HARNESS,
-    "search": {"engine", "rules", "run", "coverage"} | HARNESS,
-    "campaign": {"run", "coverage", "search"} | HARNESS,
-    "mutants": {"run", "coverage", "search"} | HARNESS,
-    "live": KERNEL | {"clients", "oracle", "broker_faults", "world", "run"} | HARNESS,
+    "locate": {"engine", "rules", "run", "coverage"} | RUNNER,
+    "search": {"engine", "rules", "run", "coverage"} | RUNNER,
+    "campaign": {"run", "coverage", "search"} | RUNNER,
+    "mutants": {"run", "coverage", "search"} | RUNNER,
+    "live": KERNEL | {"clients", "oracle", "broker_faults", "world", "run"} | RUNNER,
     "command": {"engine", "run", "enumerate", "coverage", "locate", "campaign", "mutants",
-                "live"} | HARNESS,
+                "search", "live"} | RUNNER,
 }
 
 
@@ -105,12 +107,14 @@ PUBLIC = {
     "reports/history.h": "reports/history", "reports/judge.h": "reports/judge",
     "scenarios/parser.h": "scenarios/src/load", "scenarios/writer.h": "scenarios/src/format",
     "sim/observer.h": "sim/engine", "sim/run.h": "sim/run", "sim/trace.h": "sim/engine",
-    "sim/world.h": "sim/world"}
+    "sim/world.h": "sim/world", "sim/harness/temporary_file.h": "sim/process"}
 
 # A scenario describes its topics with the type that the broker takes: plain data over base/ids.h.
 # The simulated disk shares its reserve of space with the real one, which needs only the contract.
 # The oracle fills in parts of the result of a run, which are plain data too.
-ALLOWED_FILES = {("sim/oracle", "sim/world.h"),
+# The public header of the temporary file also declares the function that takes it.
+ALLOWED_FILES = {("sim/process", "sim/run/run.h"),
+                 ("sim/oracle", "sim/world.h"),
                  ("scenarios/src/format", "broker_core/broker/topics.h"),
                  ("sim/devices", "broker_core/server/space_reserve.h")}
 

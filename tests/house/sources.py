@@ -15,7 +15,8 @@ RELEASED = re.compile(r"/tests/released/[0-9a-f]{7}/")
 DETERMINISTIC = ("broker_core/", "sim/", "faults/", "scenarios/")
 AROUND_RUNS = re.compile(
     r"broker_core/posix/|"
-    r"sim/(process|planted|harness|coverage|locate|search|campaign|mutants|live|command)/|"
+    r"sim/(process|planted|harness|selection|findings|runner|coverage|locate|search)/|"
+    r"sim/(campaign|mutants|live|command)/|"
     r"sim/systems/(?!broker/)|"  # std::chrono is their unit; runs check their determinism
     r"sim/kernel/fiber\.(h|cpp)$|"  # limits the processor time of a step
     r"scenarios/src/\w+/(extends|library|parser|systems)\.(h|cpp)$")  # load and store files

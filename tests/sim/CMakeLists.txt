@@ -11,8 +11,8 @@ brokersim_test(test_sim SIM_HEADERS
             engine/index_set_test.cpp engine/process_timers_test.cpp
             engine/spilling_list_test.cpp engine/check_tripped_test.cpp
             world/metrics_test.cpp engine/scheduler_test.cpp engine/strengths_test.cpp
-            enumerate/crash_images_test.cpp enumerate/enumeration_test.cpp harness/bundle_test.cpp
-            harness/scenario_runs_test.cpp locate/suspicion_test.cpp
+            enumerate/crash_images_test.cpp enumerate/enumeration_test.cpp findings/bundle_test.cpp
+            selection/expectations_test.cpp locate/suspicion_test.cpp
             process/temporary_file_test.cpp mutants/mutants_test.cpp
             run/futures_test.cpp run/released_headers_test.cpp run/run_test.cpp
             run/scripted_plan_test.cpp run/shrink_test.cpp run/spilling_test.cpp
@@ -34,7 +34,7 @@ brokersim_test(test_kernel
 
 # What runs around the runs: worker processes, and the order of their work.
 brokersim_test(test_workers SIM_HEADERS
-    SOURCES process/pool_test.cpp process/process_clock_test.cpp process/subprocess_test.cpp
+    SOURCES process/workers_test.cpp process/process_clock_test.cpp process/subprocess_test.cpp
             process/watchdog_test.cpp process/worker_count_test.cpp campaign/chunk_order_test.cpp
             campaign/search_results_test.cpp coverage/changed_lines_test.cpp
             search/searcher_test.cpp

@@ -1,5 +1,5 @@
 // Tests of triggers, targets and limits of faults, in whole runs.
-#include "sim/harness/run_text.h"
+#include "sim/findings/run_text.h"
 #include "sim/run.h"
 #include "tests/support/written_scenario.h"
 

@@ -1,7 +1,7 @@
 // Tests of how damage affects a verdict: the brokers must survive one damaged disk of three, one
 // more of any kind is refused, and where a scenario allows it the report says so and all other
 // checks stay enabled.
-#include "sim/harness/run_text.h"
+#include "sim/findings/run_text.h"
 #include "sim/run.h"
 #include "tests/support/written_scenario.h"
 

@@ -1,0 +1,305 @@
+// `brokersim scenario preview`: plays some seeds, and counts which faults take effect and which
+// probes fire.
+#include "broker_core/base/probes.h"
+#include "faults/kinds.h"
+#include "files/output.h"
+#include "reports/history/json_fields.h"
+#include "reports/results/results.h"
+#include "reports/results/stored_members.h"
+#include "scenarios/src/format/properties.h"
+#include "sim/command/command_line.h"
+#include "sim/findings/run_text.h"
+#include "sim/runner/protocol.h"
+#include "sim/selection/expectations.h"
+
+#include <fmt/format.h>
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+namespace brokersim {
+namespace {
+
+/// A scripted fault, or all random faults of one kind.
+struct FaultPreview {
+    std::string name;  // the id of the scripted fault, or the kind of the random ones
+    bool is_scripted = true;
+    reports::FaultSums sums = {};
+    bool has_missed_target = false;
+};
+
+struct ProbePreview {
+    std::string name;
+    bool is_required = false;  // listed under `reaches`, so every seed must hit it
+    std::uint64_t seeds = 0;   // that hit it
+};
+
+class Preview {
+public:
+    explicit Preview(const Scenario& scenario) : scenario_{scenario} {
+        for (const std::string& name : scenario.expect.reaches) {
+            probes_.push_back({name, true});
+        }
+        for (const std::string& name : scenario.expect.sometimes) {
+            probes_.push_back({name, false});
+        }
+    }
+
+    void add(const SeedOutcome& outcome) {
+        const reports::SeedResult& result = outcome.result;
+        sums_.add(result);
+        add_faults(outcome.details.faults);
+        auto const has_reached = [&](std::optional<broker::Probe> probe) {
+            return probe &&
+                   std::ranges::contains(result.probes, static_cast<std::uint32_t>(*probe));
+        };
+        for (ProbePreview& probe : probes_) {
+            bool const is_hit = has_reached(broker::probe_named(probe.name)) ||
+                                std::ranges::contains(outcome.details.notes, probe.name);
+            probe.seeds += is_hit ? 1U : 0U;
+        }
+        for (const std::string& step : outcome.details.unstarted_steps) {
+            ++unstarted_[step];
+        }
+        if (first_void_.empty() && result.verdict == "void" && !result.expected) {
+            first_void_ = result.summary;
+        }
+        cut_off_ += result.events >= scenario_.run.max_events ? 1U : 0U;
+        quorum_lost_ += has_reached(broker::Probe::quorum_lost) ? 1U : 0U;
+        hashes_.insert(result.trace_hash);
+    }
+
+    /// Returns whether it has no warning.
+    bool print(bool json) {
+        find_warnings();
+        json ? print_json_line(json_line()) : print_text(text());
+        return warnings_.empty();
+    }
+
+private:
+    void add_faults(const std::vector<SeedOutcome::Fault>& faults) {
+        std::map<std::size_t, reports::FaultTally> tallies;  // by row
+        for (const SeedOutcome::Fault& fault : faults) {
+            const std::string& name = fault.is_scripted ? fault.id : fault.kind;
+            auto row = std::ranges::find_if(faults_, [&](const FaultPreview& one) {
+                return one.name == name && one.is_scripted == fault.is_scripted;
+            });
+            row = row == faults_.end() ? faults_.insert(row, {name, fault.is_scripted}) : row;
+            row->has_missed_target |=
+                fault.fate == ElementFate::no_target || fault.fate == ElementFate::refused;
+            reports::FaultTally& tally = tallies[static_cast<std::size_t>(row - faults_.begin())];
+            ++tally.scheduled;
+            tally.effective += fault.fate == ElementFate::effective ? 1U : 0U;
+            tally.fired +=
+                fault.fate == ElementFate::effective || fault.fate == ElementFate::fired ? 1U : 0U;
+        }
+        for (const auto& [row, tally] : tallies) {
+            faults_[row].sums.add(tally);
+        }
+    }
+
+    template <class... Values>
+    void warn_if(bool applies, const char* code, fmt::format_string<Values...> text,
+                 Values&&... values) {
+        if (applies) {
+            warnings_.emplace_back(code, fmt::format(text, std::forward<Values>(values)...));
+        }
+    }
+
+    /// Whether a fault that took effect could break the property.
+    [[nodiscard]] bool is_threatened(const std::string& property) const {
+        std::optional<std::string_view> const threats = threats_of(property);
+        return !threats || std::ranges::any_of(sums_.faults, [&](const auto& of_kind) {
+            const auto& [kind, sums] = of_kind;
+            return sums.seeds_effective > 0 && kind != "heal" && kind != "restart" &&
+                   (threats->empty() || has_word(*threats, kind));
+        });
+    }
+
+    void find_warnings() {
+        std::uint64_t const runs = sums_.seeds;
+        for (const FaultPreview& row : faults_) {
+            std::uint64_t const fired = row.sums.elements.fired;
+            std::uint64_t const seeds = row.sums.seeds_effective;
+            warn_if(seeds == 0, "SCN102", "{} never took effect: {}", row.name,
+                    fired > 0 ? fmt::format("it fired {} times and changed nothing", fired)
+                    : row.has_missed_target ? "it found no target, or the limits refused it"
+                                            : "its trigger never occurred");
+            bool const must_act =
+                row.is_scripted &&
+                std::ranges::none_of(scenario_.faults.script, [&](const auto& fault) {
+                    return fault.id == row.name && fault.may_miss;
+                });
+            warn_if(must_act && seeds > 0 && seeds < runs, "SCN102",
+                    "{} had no effect in {} of {} seeds, so those runs are void", row.name,
+                    runs - seeds, runs);
+        }
+        for (const std::string& name : scenario_.expect.holds) {
+            warn_if(scenario_.expect.kind == ExpectSpec::Kind::holds && !is_threatened(name),
+                    "SCN108", "{} is vacuous: no fault that took effect could break it", name);
+        }
+        warn_if(sums_.acked == 0, "SCN103", "nothing was acknowledged in any seed");
+        for (const auto& [name, is_required, seeds] : probes_) {
+            warn_if(seeds == 0, "SCN104", "{} was never hit in {} seeds", name, runs);
+            warn_if(is_required && seeds > 0 && seeds < runs, "SCN104",
+                    "{} was missed in {} of {} seeds, so those runs are void", name, runs - seeds,
+                    runs);
+        }
+        warn_if(cut_off_ * 100 > runs, "SCN105", "{} of {} seeds reached the event limit", cut_off_,
+                runs);
+        warn_if(runs > 1 && hashes_.size() == 1, "SCN106", "every seed has the same trace hash");
+        for (const auto& [step, times] : unstarted_) {
+            warn_if(times == runs, "SCN112", "step {} never began: its trigger never occurred",
+                    step);
+        }
+        warn_if(warnings_.empty() && !first_void_.empty(), "SCN113",
+                "{} of {} seeds are void, for instance: {}", sums_.voided, runs, first_void_);
+    }
+
+    [[nodiscard]] std::string text() const {
+        auto const percent = [&](std::uint64_t seeds) { return seeds * 100 / sums_.seeds; };
+        std::string text = fmt::format("{}: {} seeds: {} pass, {} fail, {} void, {} inconclusive\n",
+                                       scenario_.name, sums_.seeds, sums_.passed, sums_.failed,
+                                       sums_.voided, sums_.inconclusive);
+        if (!faults_.empty()) {
+            text += fmt::format("{:<24} {:>7} {:>9} {:>7} {:>9}  {}\n", "fault", "seeds", "planned",
+                                "fired", "effective", "effective in");
+        }
+        for (const FaultPreview& row : faults_) {
+            const reports::FaultTally& all = row.sums.elements;
+            text += fmt::format("{:<24} {:>7} {:>9} {:>7} {:>9}  {} % of seeds\n",
+                                row.name + (row.is_scripted ? "" : " (drawn)"), row.sums.seeds,
+                                all.scheduled, all.fired, all.effective,
+                                percent(row.sums.seeds_effective));
+        }
+        for (const ProbePreview& row : probes_) {
+            text +=
+                fmt::format("probe {:<32} hit in {} % of seeds\n", row.name, percent(row.seeds));
+        }
+        text += fmt::format(
+            "a leader lost its quorum in {} % of seeds; {} messages acknowledged, {} per virtual "
+            "second\n",
+            percent(quorum_lost_), sums_.acked,
+            sums_.acked / std::max<std::int64_t>(1, sums_.virtual_ns / second_ns));
+        for (const auto& [code, warning] : warnings_) {
+            text += fmt::format("warning[{}]: {}\n", code, warning);
+        }
+        return text;
+    }
+
+    [[nodiscard]] std::string json_line() const {
+        using Json = nlohmann::ordered_json;
+        Json json = {{"v", 1},
+                     {"type", "preview"},
+                     {"scenario", scenario_.name},
+                     {"runs", sums_.seeds},
+                     {"pass", sums_.passed},
+                     {"fail", sums_.failed},
+                     {"void", sums_.voided},
+                     {"inconclusive", sums_.inconclusive},
+                     {"cut_off", cut_off_},
+                     {"quorum_lost", quorum_lost_},
+                     {"acked", sums_.acked},
+                     {"virtual_ns", sums_.virtual_ns},
+                     {"faults", Json::array()},
+                     {"probes", Json::array()},
+                     {"warnings", Json::array()}};
+        for (const auto& [name, is_scripted, sums, has_missed_target] : faults_) {
+            json["faults"].push_back({{"name", name},
+                                      {"scripted", is_scripted},
+                                      {"seeds", sums.seeds},
+                                      {"scheduled", sums.elements.scheduled},
+                                      {"fired", sums.elements.fired},
+                                      {"effective", sums.elements.effective},
+                                      {"effective_seeds", sums.seeds_effective}});
+        }
+        for (const ProbePreview& row : probes_) {
+            json["probes"].push_back({{"name", row.name}, {"seeds", row.seeds}});
+        }
+        for (const auto& [code, warning] : warnings_) {
+            json["warnings"].push_back({{"code", code}, {"text", warning}});
+        }
+        return reports::json_text(json);
+    }
+
+    const Scenario& scenario_;
+    reports::ChunkResult sums_;
+    std::vector<FaultPreview> faults_;
+    std::vector<ProbePreview> probes_;
+    std::map<std::string, std::uint64_t> unstarted_;  // by step: the seeds in which it never began
+    std::set<std::uint64_t> hashes_;
+    std::string first_void_;         // the reason of the first unexpected void run
+    std::uint64_t cut_off_ = 0;      // runs that reached the event limit
+    std::uint64_t quorum_lost_ = 0;  // runs in which a leader lost its quorum
+    std::vector<std::pair<std::string, std::string>> warnings_;  // code and text
+};
+
+/// Returns inconclusive if it warns: a fault or probe that never happened tests nothing.
+ExitCode preview(const LoadedScenario& loaded, std::uint64_t count, bool json, Runner& runner) {
+    std::optional<SeedRequest> request = request_for(loaded);
+    if (!request) {
+        return ExitCode::unsupported;
+    }
+    request->wanted = {.details = true, .text = !json};
+    std::vector<std::uint64_t> const seeds = seeds_of(loaded.scenario, std::nullopt, count);
+    auto const request_at = [&](std::uint64_t place) {
+        request->seed = seeds[place];
+        return *request;
+    };
+    Preview counts{loaded.scenario};
+    std::string first_failure;
+    runner.in_order(loaded.scenario.name, count, request_at,
+                    [&](std::uint64_t place, SeedOutcome& outcome) {
+                        require_result(request_at(place), outcome);
+                        counts.add(outcome);
+                        if (first_failure.empty() && outcome.result.verdict == "fail" &&
+                            !outcome.result.expected) {
+                            first_failure = outcome.text;
+                        }
+                        return true;
+                    });
+    bool const is_sound = counts.print(json);
+    say(first_failure);
+    return is_sound ? ExitCode::ok : ExitCode::inconclusive;
+}
+
+}  // namespace
+
+void add_preview_command(CommandLine& line) {
+    static std::string name;
+    static Selection selection;
+    static RunnerOptions options;
+    static std::uint64_t seeds = 50;
+    auto const run = [] {
+        selection.names = {scenario_file(name)};
+        Runner runner{options};
+        ExitCode code = ExitCode::ok;
+        for_each_selected(selection, [&](const LoadedScenario& child) {
+            if (seeds == 0) {
+                fail_with(ExitCode::nothing_ran, "zero seeds: nothing to preview");
+            }
+            code = worse(code, preview(child, seeds, selection.json, runner));
+        });
+        return code;
+    };
+    CLI::App& command = line.add(
+        "preview", "count how often each fault took effect; exit 6 if some part tests nothing", run,
+        line.get_subcommand("scenario"));
+    command.add_option("scenario", name, "file or name")->required();
+    command.add_option("--seeds", seeds, "number of seeds")
+        ->check(CLI::Range(std::uint64_t{0}, std::uint64_t{1'000'000}))
+        ->capture_default_str();
+    add_plant(command, selection);
+    add_runner_options(command, options, options);
+    command.add_flag("--json", selection.json, "one JSON object on stdout");
+}
+
+}  // namespace brokersim

@@ -1,0 +1,67 @@
+// The log of `replay`, and the options that stop it at an event.
+#pragma once
+
+#include "scenarios/src/draw/swarm_classes.h"
+#include "sim/findings/subject.h"
+
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <string>
+#include <vector>
+
+namespace brokersim {
+
+/// Parses an event number, FAIL, FAIL-N or FAIL+N; nothing if `text` is none of these. fail: the
+/// number that FAIL stands for.
+std::optional<std::uint64_t> parse_event(const std::string& text, std::uint64_t fail);
+
+/// The event of the failure, or the last one of a run that does not fail.
+std::uint64_t failed_at(const RunResult& result);
+
+/// The options as typed; empty: not given.
+struct LogOptions {
+    std::string log = "none";  // "short": one line per state change; "full": every event
+    std::string window;        // "A..B"
+    std::string filter;        // "node=n2,msg=1/42"
+    std::string until;
+    std::string break_at;
+};
+
+class ReplayLog {
+public:
+    /// Fails with usage if an option is malformed.
+    explicit ReplayLog(const LogOptions& options);
+
+    /// Resolves the events, with this number for FAIL. Plays and prints the start of the run if the
+    /// options need no more, because the run may hang later. Returns false if --until has stopped
+    /// the run.
+    bool print_start(const Subject& subject, std::uint64_t fail);
+    /// Prints all else, now that the run's result is known. Returns false as above.
+    bool print_rest(const Subject& subject, const RunResult& result);
+
+private:
+    /// An inclusive range of events.
+    struct Window {
+        std::uint64_t from = 0;
+        std::uint64_t to = UINT64_MAX;
+    };
+    using Events = std::optional<std::vector<std::uint64_t>>;  // ascending; nothing: all
+
+    static std::optional<Window> parse_window(const std::string& text, std::uint64_t fail);
+    [[nodiscard]] Window window_of(std::uint64_t fail, std::uint64_t last) const;
+    [[nodiscard]] Events filtered_events(const Subject& subject) const;
+    void print_lanes(const Subject& subject, const Window& window) const;
+    /// violations: found by an earlier pass; the log marks them.
+    [[nodiscard]] bool play(const Subject& subject, const Window& window, const Events& only,
+                            std::span<const Violation> violations) const;
+
+    LogOptions options_;
+    std::uint32_t node_ = 0;  // of the filter; 0: all
+    std::string message_;     // of the filter
+    std::optional<std::uint64_t> until_;
+    std::optional<std::uint64_t> break_at_;
+    bool has_played_ = false;
+};
+
+}  // namespace brokersim
