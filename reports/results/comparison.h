@@ -5,12 +5,15 @@
 #pragma once
 
 #include "reports/results/bugs.h"
+#include "reports/results/manifest.h"
 
 #include <cstdint>
+#include <expected>
 #include <map>
 #include <optional>
 #include <set>
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace brokersim::reports {
@@ -78,5 +81,11 @@ struct Comparison {
     std::vector<LessReached> less_reached;
     std::vector<std::string> no_longer_entered;  // functions, as UntestedFunction's text_of()
 };
+
+/// The error says what is wrong with the text.
+std::expected<PreviousCampaign, std::string> parse_previous_campaign(std::string_view summary_json);
+
+/// PreviousCampaign::identity of the campaign with this manifest.
+std::string identity_of(const Manifest& manifest);
 
 }  // namespace brokersim::reports

@@ -1,111 +1,69 @@
-// Writes two tables into a new file.
+// SQLite takes the columns of its two tables from the result lines.
 #include "reports/results/store.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <chrono>
 #include <cstdio>
 #include <memory>
+#include <ranges>
 #include <sqlite3.h>
 #include <unistd.h>
 
 namespace brokersim::reports {
 namespace {
 
-struct Closer {
-    void operator()(sqlite3* database) const { sqlite3_close(database); }
-    void operator()(sqlite3_stmt* statement) const { sqlite3_finalize(statement); }
-};
-using Database = std::unique_ptr<sqlite3, Closer>;
+using Columns = std::initializer_list<std::string_view>;
 
-/// A prepared statement. Values are bound, so that no text becomes part of the SQL.
-class Statement {
-public:
-    Statement(sqlite3* database, const char* sql) {
-        sqlite3_stmt* raw = nullptr;
-        ok_ = sqlite3_prepare_v2(database, sql, -1, &raw, nullptr) == SQLITE_OK;
-        statement_.reset(raw);
+/// A table whose columns have the names of members of the lines.
+template <class Results>
+bool add_table(sqlite3* database, const char* name, const char* key, Columns columns,
+               const Results& results) {
+    std::vector<std::string> values;
+    for (std::string_view const column : columns) {
+        values.push_back(
+            fmt::format("coalesce(?1 ->> '{}', '')", column.substr(0, column.find(' '))));
     }
-    Statement& bind(std::int64_t value) {
-        ok_ = ok_ && sqlite3_bind_int64(statement_.get(), ++next_, value) == SQLITE_OK;
-        return *this;
+    std::string const create = fmt::format("CREATE TABLE {} ({}, PRIMARY KEY ({})) WITHOUT ROWID",
+                                           name, fmt::join(columns, ", "), key);
+    std::string const insert =
+        fmt::format("INSERT INTO {} VALUES ({})", name, fmt::join(values, ", "));
+    sqlite3_stmt* row = nullptr;
+    bool ok = sqlite3_exec(database, create.c_str(), nullptr, nullptr, nullptr) == SQLITE_OK &&
+              sqlite3_prepare_v2(database, insert.c_str(), -1, &row, nullptr) == SQLITE_OK;
+    for (const auto& result : results) {
+        ok =
+            ok &&
+            sqlite3_bind_text(row, 1, to_json(result).c_str(), -1, SQLITE_TRANSIENT) == SQLITE_OK &&
+            sqlite3_step(row) == SQLITE_DONE && sqlite3_reset(row) == SQLITE_OK;
     }
-    Statement& bind(const std::string& value) {
-        ok_ =
-            ok_ && sqlite3_bind_text(statement_.get(), ++next_, value.data(),
-                                     static_cast<int>(value.size()), SQLITE_TRANSIENT) == SQLITE_OK;
-        return *this;
-    }
-    bool run() {
-        ok_ = ok_ && sqlite3_step(statement_.get()) == SQLITE_DONE;
-        sqlite3_reset(statement_.get());
-        next_ = 0;
-        return ok_;
-    }
-
-private:
-    std::unique_ptr<sqlite3_stmt, Closer> statement_;
-    int next_ = 0;
-    bool ok_ = false;
-};
-
-constexpr const char* schema =
-    "CREATE TABLE chunk (chunk INTEGER PRIMARY KEY, scenario TEXT, scenario_hash "
-    "TEXT, mutant TEXT, seeds INTEGER, pass INTEGER, fail INTEGER, void INTEGER, inconclusive "
-    "INTEGER, fold TEXT, events INTEGER, virtual_ns INTEGER, acked INTEGER, asked "
-    "INTEGER, never_sent INTEGER) WITHOUT ROWID;"
-    "CREATE TABLE seed (k INTEGER, scenario_hash TEXT, scenario TEXT, mutant TEXT, "
-    "seed TEXT, verdict TEXT, signature TEXT, summary TEXT, trace_hash TEXT, events INTEGER, "
-    "acked INTEGER, lost INTEGER, duplicated INTEGER, variation TEXT, "
-    "PRIMARY KEY (k, scenario_hash)) WITHOUT ROWID;"
-    "CREATE INDEX seed_by_signature ON seed (signature, events);";
-
-std::int64_t number(std::uint64_t value) {
-    return static_cast<std::int64_t>(value);
-}
-
-bool fill(sqlite3* database, const Merge& merge) {
-    Statement chunks{database, "INSERT INTO chunk VALUES (?,?,?,?,?,?,?,?,?,?,?,?,?,?,?)"};
-    for (const auto& [key, chunk] : merge.chunks()) {
-        chunks.bind(number(key)).bind(chunk.scenario).bind(chunk.scenario_hash);
-        chunks.bind(chunk.mutant).bind(number(chunk.seeds)).bind(number(chunk.passed));
-        chunks.bind(number(chunk.failed)).bind(number(chunk.voided));
-        chunks.bind(number(chunk.inconclusive)).bind(fmt::format("{:016x}", chunk.fold));
-        chunks.bind(number(chunk.events)).bind(chunk.virtual_ns).bind(chunk.acked);
-        chunks.bind(number(chunk.asked)).bind(number(chunk.never_sent));
-        if (!chunks.run()) {
-            return false;
-        }
-    }
-    Statement seeds{database, "INSERT INTO seed VALUES (?,?,?,?,?,?,?,?,?,?,?,?,?,?)"};
-    for (const SeedResult& seed : merge.seeds()) {
-        seeds.bind(number(seed.k)).bind(seed.scenario_hash).bind(seed.scenario);
-        seeds.bind(seed.mutant).bind(fmt::format("{:#x}", seed.seed)).bind(seed.verdict);
-        seeds.bind(seed.signature).bind(seed.summary);
-        seeds.bind(fmt::format("{:016x}", seed.trace_hash)).bind(number(seed.events));
-        seeds.bind(seed.acked).bind(seed.lost).bind(seed.duplicated).bind(seed.variation);
-        if (!seeds.run()) {
-            return false;
-        }
-    }
-    return true;
+    return sqlite3_finalize(row) == SQLITE_OK && ok;
 }
 
 /// Writes a new file. Returns an error text, or "".
 std::string write_new(const std::string& path, const Merge& merge) {
     sqlite3* raw = nullptr;
     int const opened = sqlite3_open(path.c_str(), &raw);
-    Database const database{raw};
-    if (opened != SQLITE_OK) {
-        return fmt::format("{}: {}", path, sqlite3_errmsg(raw));
-    }
+    std::unique_ptr<sqlite3, decltype(&sqlite3_close)> const database{raw, sqlite3_close};
     auto const run = [&](const char* sql) {
         return sqlite3_exec(raw, sql, nullptr, nullptr, nullptr) == SQLITE_OK;
     };
-    if (!run("BEGIN IMMEDIATE") || !run(schema) || !fill(raw, merge) || !run("COMMIT")) {
-        return fmt::format("{}: {}", path, sqlite3_errmsg(raw));
-    }
-    return "";
+    Columns const of_chunk = {"chunk INTEGER", "scenario TEXT",  "scenario_hash TEXT",
+                              "mutant TEXT",   "seeds INTEGER",  "pass INTEGER",
+                              "fail INTEGER",  "void INTEGER",   "inconclusive INTEGER",
+                              "fold TEXT",     "events INTEGER", "virtual_ns INTEGER",
+                              "acked INTEGER", "asked INTEGER",  "never_sent INTEGER"};
+    Columns const of_seed = {"k INTEGER",          "scenario_hash TEXT", "scenario TEXT",
+                             "mutant TEXT",        "seed TEXT",          "verdict TEXT",
+                             "signature TEXT",     "summary TEXT",       "trace_hash TEXT",
+                             "events INTEGER",     "acked INTEGER",      "lost INTEGER",
+                             "duplicated INTEGER", "variation TEXT"};
+    bool const ok =
+        opened == SQLITE_OK && run("BEGIN IMMEDIATE") &&
+        add_table(raw, "chunk", "chunk", of_chunk, std::views::values(merge.chunks())) &&
+        add_table(raw, "seed", "k, scenario_hash", of_seed, merge.seeds()) &&
+        run("CREATE INDEX seed_by_signature ON seed (signature, events); COMMIT");
+    return ok ? "" : fmt::format("{}: {}", path, sqlite3_errmsg(raw));
 }
 
 }  // namespace

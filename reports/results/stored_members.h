@@ -99,6 +99,18 @@ public:
             refuse(item.wrong_);
         }
     }
+    /// A struct that may be missing.
+    template <class Struct>
+    void nested(const char* key, std::optional<Struct>& value) {
+        if (!is_reading() && value) {
+            (*out_)[key] = write(*value);
+        } else if (is_reading() && in_->contains(key)) {
+            StoredMembers item{&in_->at(key), nullptr};
+            members(item, value.emplace());
+            refuse(item.wrong_);
+        }
+    }
+
     /// A required value that the struct keeps as JSON text.
     void embedded(const char* key, std::string& text, int indent) {
         Json value = Json::parse(text, nullptr, false);

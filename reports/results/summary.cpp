@@ -12,6 +12,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cmath>
 #include <set>
 
 namespace brokersim::reports {
@@ -210,6 +211,25 @@ void add_bugs(const Merge& merge, const Background& background, Summary& summary
 }
 
 }  // namespace
+
+double Discovery::seen_with(double share) const {
+    auto seen = static_cast<double>(certain);
+    for (std::uint64_t const runs : sightings) {
+        seen += 1 - std::pow(1 - share, static_cast<double>(runs));
+    }
+    return seen;
+}
+
+std::uint64_t Discovery::seen_once() const {
+    return static_cast<std::uint64_t>(std::ranges::count(sightings, 1U));
+}
+
+double Discovery::more_if_doubled() const {
+    auto const once = static_cast<double>(seen_once());
+    auto const twice = static_cast<double>(std::ranges::count(sightings, 2U));
+    double const unseen = once * once / (2 * std::max(twice, 1.0));
+    return once == 0 ? 0 : unseen * (1 - std::exp(-once / unseen));
+}
 
 std::uint64_t Summary::red_bugs() const {
     return static_cast<std::uint64_t>(std::ranges::count(bugs, false, &SummaryBug::is_tolerated));

@@ -4,17 +4,49 @@
 // a cluster of the remaining failures. So a frequent old bug cannot absorb a rare new one.
 #pragma once
 
+#include "reports/results/bugs.h"
 #include "reports/results/comparison.h"
-#include "reports/results/known.h"
 #include "reports/results/merge.h"
 
 #include <cstdint>
+#include <map>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
 
 namespace brokersim::reports {
+
+/// Names either a signature or a bug.
+struct KnownFinding {
+    std::string signature;
+    std::string issue;
+    std::string until;  // "2026-03-31": the last day on which it is tolerated
+    std::string note;
+    std::string scenario = {};  // the scenario that showed it; empty: not given
+    BugMarks bug = {};
+
+    [[nodiscard]] bool has_expired(std::string_view today) const { return until < today; }
+    [[nodiscard]] const std::string& name() const {
+        return signature.empty() ? bug.name : signature;
+    }
+};
+
+/// The entry for the file of known findings that tolerates a bug for two weeks, on one line.
+std::string known_entry(const BugMarks& bug, std::string_view scenario, std::string_view today);
+
+// Attribution: chooses the symptom under which each failure is listed.
+//
+// A run lists its symptoms in order, and the first one normally names its bug. A later symptom is
+// either a consequence of the first or a second bug. Where few runs fail, a second bug also fails
+// runs of its own, and those list it. Where many fail, the first bug may precede it in every run.
+// So a later symptom of several such runs is in doubt, and gets an entry of its own.
+
+/// Moves the chosen symptom of each failure to the front. runs: by scenario, those that passed
+/// included. listed: the known bugs, and those of the previous campaign.
+void attribute(std::vector<SeedResult>& seeds, const std::map<std::string, std::uint64_t>& runs,
+               std::span<const BugMarks* const> listed);
 
 /// The known findings and the previous campaign, with which triage compares the failures.
 struct Background {

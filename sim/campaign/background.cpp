@@ -3,7 +3,7 @@
 
 #include "files/installation.h"
 #include "files/text_input.h"
-#include "reports/results/previous_campaign.h"
+#include "reports/results/comparison.h"
 #include "reports/results/triage.h"
 #include "sim/planted/source_id.h"
 #include "sim/process/print.h"

@@ -1,24 +1,33 @@
-// Reads every result file of a folder, and compares what is there with the plan.
+// Finds, reads and writes the files of the folder, and compares the results with the plan.
 #include "sim/campaign/campaign_folder.h"
 
+#include "files/json_text.h"
 #include "files/text_input.h"
 #include "files/write_file.h"
 #include "reports/results/merge.h"
+#include "scenarios/parser.h"
+#include "scenarios/src/format/extends.h"
 #include "sim/campaign/seed_plan.h"
 #include "sim/process/exit_code.h"
+#include "sim/process/print.h"
 #include "sim/process/wall_clock.h"
 
+#include <fmt/core.h>
 #include <fmt/format.h>
+#include <nlohmann/json.hpp>
 
 #include <algorithm>
 #include <cerrno>
 #include <charconv>
+#include <expected>
 #include <filesystem>
 #include <map>
 #include <optional>
 #include <set>
 #include <string_view>
 #include <unistd.h>
+#include <utility>
+#include <vector>
 
 namespace brokersim {
 namespace {
@@ -38,6 +47,42 @@ Attempt attempt_of(const std::string& path) {
         std::from_chars(name.data() + dot + 2, name.data() + name.size(), attempt.number);
     }
     return attempt;
+}
+
+std::filesystem::path place_of(const std::string& folder, const std::filesystem::path& path) {
+    std::error_code error;
+    std::filesystem::path const whole = std::filesystem::absolute(path, error).lexically_normal();
+    return std::filesystem::path{folder} / "scenarios" / whole.relative_path();
+}
+
+/// The files that the scenario at `path` refers to, except the scenarios that it extends.
+std::vector<std::string> attachments_of(const std::string& path) {
+    std::vector<std::string> paths;
+    ParseOutcome const outcome = parse_scenario(path);
+    if (outcome.scenario) {
+        for (const Regression& regression : outcome.scenario->regressions) {
+            paths.push_back(regression.repro);
+        }
+        paths.push_back(outcome.scenario->cluster.image);
+    }
+    std::erase(paths, "");
+    return paths;
+}
+
+constexpr std::string_view shard_corpus_prefix = "corpus-";
+
+/// A folder without the joined corpus is that of a campaign which was killed, or still runs.
+std::vector<std::string> corpus_files_at(const std::string& path) {
+    std::error_code error;
+    if (!std::filesystem::is_directory(path, error)) {
+        return {path};
+    }
+    std::vector<std::string> found = shard_corpora_in({path});
+    std::string const joined = path + "/" + joined_corpus_file;
+    if (found.empty() || std::filesystem::exists(joined, error)) {
+        found.insert(found.begin(), joined);
+    }
+    return found;
 }
 
 }  // namespace
@@ -206,6 +251,150 @@ std::vector<std::string> stopped_shards(const reports::Merge& merge,
         }
     }
     return stopped;
+}
+
+void keep_scenarios(const std::string& folder, const reports::Manifest& manifest) {
+    std::map<std::string, std::expected<std::string, std::string>> contents;  // by path
+    for (const reports::CampaignScenario& scenario : manifest.scenarios) {
+        SourceTree const source = load_source(scenario.path);
+        if (!source.root || std::ranges::any_of(source.files, [](const SourceFile& file) {
+                return file.text.empty();
+            })) {
+            fail_with(ExitCode::environment, "{} can no longer be read", scenario.path);
+        }
+        for (const SourceFile& file : source.files) {
+            // The copy refers to the scenarios that it extends by path, because a library name
+            // would resolve to the original file and not to its copy.
+            if (!contents.contains(file.path)) {
+                contents.emplace(file.path, with_paths_of_bases(file));
+            }
+        }
+        for (const std::string& path : attachments_of(scenario.path)) {
+            contents.emplace(path, read_bytes(path));
+        }
+    }
+    for (const auto& [path, content] : contents) {
+        std::filesystem::path const copy = place_of(folder, path);
+        std::error_code error;
+        std::filesystem::create_directories(copy.parent_path(), error);
+        require_written(
+            write_file(copy, value_or_fail(content, ExitCode::environment, "cannot read " + path)),
+            copy);
+    }
+}
+
+std::string kept_path(const std::string& folder, const reports::Manifest& manifest,
+                      const std::string& path) {
+    ChildPath const child = split_child(path);
+    std::string const copy =
+        place_of(folder, std::filesystem::path{manifest.directory} / child.path).string();
+    std::error_code error;
+    if (!std::filesystem::exists(copy, error)) {
+        return path;
+    }
+    return child.suffix.empty() ? copy : copy + "@" + child.suffix;
+}
+
+std::string shard_corpus_path(const std::string& folder, const reports::Manifest& manifest) {
+    return fmt::format("{}/{}{}.jsonl", folder, shard_corpus_prefix, shard_name(manifest));
+}
+
+std::vector<std::string> shard_corpora_in(const std::vector<std::string>& folders) {
+    std::set<std::pair<std::string, std::string>> found;  // name and path
+    for (const std::string& folder : folders) {
+        std::error_code error;
+        for (const auto& entry : std::filesystem::directory_iterator{folder, error}) {
+            std::string const name = entry.path().filename().string();
+            if (name.starts_with(shard_corpus_prefix) &&
+                is_result_file(name.substr(shard_corpus_prefix.size()))) {
+                found.emplace(name, entry.path().string());
+            }
+        }
+    }
+    std::vector<std::string> paths;
+    for (const auto& [name, path] : found) {
+        paths.push_back(path);
+    }
+    return paths;
+}
+
+Corpus gather_corpus(const std::vector<std::string>& paths) {
+    std::vector<Corpus> corpora;
+    for (const std::string& given : paths) {
+        for (const std::string& path : corpus_files_at(given)) {
+            auto read = read_corpus(path);
+            if (!read) {
+                warn("skipping the corpus {}: {}", path, read.error());
+                continue;
+            }
+            if (read->damaged > 0) {
+                warn("skipping {} damaged lines of the corpus {}", read->damaged, path);
+            }
+            corpora.push_back(std::move(read->entries));
+        }
+    }
+    return join_corpora(corpora);
+}
+
+namespace fs = std::filesystem;
+
+std::string last_merge_json(const std::string& folder, const MergeInputs& inputs) {
+    using Json = nlohmann::ordered_json;
+    std::error_code ignored;
+    Json folders = Json::array();
+    for (const std::string& part : inputs.folders) {
+        folders.push_back(fs::proximate(part, folder, ignored).string());
+    }
+    Json all = {
+        {"folders", folders},
+        {"known", inputs.known.empty() ? "" : fs::absolute(inputs.known, ignored).string()}};
+    if (!inputs.previous.empty()) {
+        all["previous"] = fs::absolute(inputs.previous, ignored).string();
+        all["only_new"] = inputs.only_new;
+    }
+    return all.dump(1, ' ', false, Json::error_handler_t::replace) + "\n";
+}
+
+bool was_merged(const std::string& folder) {
+    std::error_code ignored;
+    return fs::exists(fs::path{folder} / last_merge_file, ignored);
+}
+
+std::expected<MergeInputs, std::string> inputs_of_reports(const std::string& folder) {
+    if (!was_merged(folder)) {
+        return MergeInputs{{folder}, ""};
+    }
+    std::string const path = (fs::path{folder} / last_merge_file).string();
+    auto const read = read_text(path);
+    if (!read) {
+        return std::unexpected(fmt::format("{}: {}", path, read.error()));
+    }
+    MergeInputs inputs;
+    try {
+        auto const all = parse_json(read->text).value_or(nullptr);
+        all.at("known").get_to(inputs.known);
+        inputs.previous = all.value("previous", "");
+        inputs.only_new = all.value("only_new", false);
+        all.at("folders").get_to(inputs.folders);
+    } catch (const nlohmann::ordered_json::exception&) {
+        inputs.folders.clear();
+    }
+    if (inputs.folders.empty()) {
+        return std::unexpected(fmt::format("{} is damaged; `merge` writes it again", path));
+    }
+    std::error_code ignored;
+    if (!inputs.known.empty() && !fs::is_regular_file(inputs.known, ignored)) {
+        return std::unexpected(
+            fmt::format("the known findings of the merge are no longer in {}", inputs.known));
+    }
+    for (std::string& part : inputs.folders) {
+        part = part == "." ? folder : fs::proximate(fs::path{folder} / part, ignored).string();
+        if (!fs::is_directory(part, ignored)) {
+            return std::unexpected(fmt::format(
+                "the reports in {} include the results of {}, which is gone", folder, part));
+        }
+    }
+    return inputs;
 }
 
 }  // namespace brokersim

@@ -1,11 +1,13 @@
-// The folder of a campaign: its manifest, its result files, and the chunks that are still missing.
+// The files in the folder of a campaign, and the chunks that are still missing there.
 #pragma once
 
 #include "reports/results/manifest.h"
 #include "reports/results/summary.h"
-#include "sim/campaign/chunk_order.h"
+#include "sim/campaign/seed_plan.h"
+#include "sim/search/corpus_file.h"
 
 #include <cstdint>
+#include <expected>
 #include <string>
 #include <vector>
 
@@ -47,5 +49,54 @@ std::vector<std::string> unended_shards(const reports::Merge& merge,
 /// campaigns without a seed count; with a seed count, an early stop shows as missing chunks.
 std::vector<std::string> stopped_shards(const reports::Merge& merge,
                                         const reports::Manifest& manifest, bool whole);
+
+// Copies of a campaign's scenarios as they were at its start, since the originals may be edited
+// while it runs.
+
+/// Copies the files of every scenario, with those that they extend or name, to the campaign's
+/// folder.
+void keep_scenarios(const std::string& folder, const reports::Manifest& manifest);
+
+/// The kept copy of a scenario; the path itself if there is none, as in campaigns of older builds.
+std::string kept_path(const std::string& folder, const reports::Manifest& manifest,
+                      const std::string& path);
+
+// The corpus files of a campaign's folder: one that each shard keeps current, and corpus.jsonl,
+// which joins them when the results are published.
+
+inline constexpr const char* joined_corpus_file = "corpus.jsonl";
+
+[[nodiscard]] std::string shard_corpus_path(const std::string& folder,
+                                            const reports::Manifest& manifest);
+
+/// The files of all shards in these folders, whatever the order of the folders.
+[[nodiscard]] std::vector<std::string> shard_corpora_in(const std::vector<std::string>& folders);
+
+/// Joins corpus files, and the corpora of campaign folders. Prints what it must skip: a corpus only
+/// speeds a search up, so none of its faults stops a campaign.
+[[nodiscard]] Corpus gather_corpus(const std::vector<std::string>& paths);
+
+// The file last-merge.json, which names the inputs of the merge that wrote a folder's reports.
+//
+// The result files of that folder may be only some of these inputs, or none of them.
+
+inline constexpr const char* last_merge_file = "last-merge.json";
+
+struct MergeInputs {
+    std::vector<std::string> folders;
+    std::string known;          // the file of known findings; empty: the campaign's
+    std::string previous = {};  // the campaign to compare with; empty: that of the manifest
+    bool only_new = false;
+};
+
+/// The text of last-merge.json for `folder`. Its paths are relative, so that the folders can move
+/// together.
+std::string last_merge_json(const std::string& folder, const MergeInputs& inputs);
+
+bool was_merged(const std::string& folder);
+
+/// The inputs of the reports in `folder`: the folder itself, unless a merge wrote them.
+/// Errors: the file is damaged, or an input is gone.
+std::expected<MergeInputs, std::string> inputs_of_reports(const std::string& folder);
 
 }  // namespace brokersim

@@ -1,20 +1,100 @@
-// Connects the searcher with the campaign's scenarios, results and corpus.
+// Connects the searcher with the campaign's scenarios, chunks, reached lines and corpus.
 #include "sim/campaign/guided_search.h"
 
 #include "broker_core/base/hash.h"
+#include "files/installation.h"
 #include "files/write_file.h"
 #include "reports/results/merge.h"
+#include "reports/results/results.h"
 #include "sim/process/print.h"
 #include "sim/process/wall_clock.h"
 #include "sim/search/feedback.h"
-#include "sim/search/search_input.h"
+#include "sim/search/searcher.h"
 
 #include <algorithm>
 #include <map>
+#include <ranges>
 #include <string_view>
 #include <utility>
 
 namespace brokersim {
+
+SearchChunks::SearchChunks(const reports::Manifest& manifest, const reports::Merge& before)
+    : shards_{manifest.shards},
+      next_{(reports::first_search_chunk / shards_ + 1) * shards_ + manifest.shard} {
+    for (std::uint64_t const chunk : before.begun_chunks()) {
+        if (chunk >= next_ && chunk % shards_ == manifest.shard) {
+            next_ = chunk + shards_;
+        }
+    }
+}
+
+void SearchChunks::add(reports::SeedResult run) {
+    auto const at = open_.try_emplace({run.scenario, run.scenario_hash}).first;
+    reports::ChunkResult& chunk = at->second.chunk;
+    chunk.scenario = run.scenario;
+    chunk.scenario_hash = run.scenario_hash;
+    run.k = chunk.seeds;
+    at->second.add(run);
+    if (chunk.seeds == reports::seeds_per_chunk || run.verdict == "fail") {
+        close(std::move(open_.extract(at).mapped()));
+    }
+}
+
+void SearchChunks::close(ClosedChunk open) {
+    open.chunk.chunk = std::exchange(next_, next_ + shards_);
+    for (reports::SeedResult& seed : open.seeds) {
+        seed.k += open.chunk.chunk * reports::seeds_per_chunk;
+    }
+    closed_.push_back(std::move(open));
+}
+
+void SearchChunks::close_all() {
+    for (auto& [scenario, open] : std::exchange(open_, {})) {
+        close(std::move(open));
+    }
+}
+
+std::vector<ClosedChunk> SearchChunks::take_closed() {
+    return std::exchange(closed_, {});
+}
+
+ReachTracker::ReachTracker(const CodeMap& map, const ChangedLines& changed) {
+    std::set<const CodeLine*> const changed_code =
+        code_of_changes(changed, map, shared_files()).code;
+    const CodeLine* next_change = nullptr;
+    for (const CodeLine& line : map | std::views::reverse) {
+        bool const is_changed = changed_code.contains(&line);
+        next_change = is_changed ? &line : next_change;
+        if (next_change != nullptr && next_change->place.function == line.place.function) {
+            aims_.insert(line.blocks.begin(), line.blocks.end());
+        }
+        if (!line.begins_block && !is_changed) {
+            continue;
+        }
+        reports::FileAndLine const at{line.place.file, line.place.line};
+        code_[at] = {line.place.function, is_changed};
+        for (std::uint64_t const block : line.blocks) {
+            awaited_[block].push_back(at);
+        }
+    }
+}
+
+void ReachTracker::add(const Feedback& feedback) {
+    for (const Sighting& sighting : feedback.sightings) {
+        if (auto const block = awaited_.extract(sighting.feature.address())) {
+            for (const reports::FileAndLine& line : block.mapped()) {
+                if (reached_.insert(line).second) {
+                    new_.push_back(line);
+                }
+            }
+        }
+    }
+}
+
+std::vector<reports::FileAndLine> ReachTracker::take_new() {
+    return std::exchange(new_, {});
+}
 
 std::vector<std::uint64_t> search_weights(const reports::Manifest& manifest) {
     std::vector<std::uint64_t> weights;

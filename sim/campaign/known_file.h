@@ -1,8 +1,8 @@
 // The file of known findings: the bugs and signatures that a campaign tolerates, each until a date.
 #pragma once
 
-#include "reports/results/known.h"
 #include "reports/results/manifest.h"
+#include "reports/results/triage.h"
 
 #include <string>
 #include <vector>

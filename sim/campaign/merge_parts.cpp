@@ -4,7 +4,6 @@
 #include "sim/campaign/background.h"
 #include "sim/campaign/campaign_folder.h"
 #include "sim/campaign/known_file.h"
-#include "sim/campaign/last_merge.h"
 #include "sim/campaign/seed_plan.h"
 
 #include <algorithm>

@@ -6,8 +6,6 @@
 #include "reports/results/hex_text.h"
 #include "sim/campaign/background.h"
 #include "sim/campaign/campaign_folder.h"
-#include "sim/campaign/corpus_folder.h"
-#include "sim/campaign/kept_scenarios.h"
 #include "sim/campaign/known_file.h"
 #include "sim/campaign/pins.h"
 #include "sim/campaign/seed_plan.h"
@@ -249,7 +247,7 @@ void prepare_search(const CampaignOptions& options, PreparedCampaign& campaign) 
     }
     try {
         inputs.executable = search_executable();
-        inputs.map = value_or_fail(code_map_of(inputs.executable), ExitCode::unsupported);
+        inputs.map = code_map_of(inputs.executable);
     } catch (const CommandError& error) {
         if (is_asked) {
             throw;

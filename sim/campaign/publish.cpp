@@ -16,8 +16,6 @@
 #include "scenarios/parser.h"
 #include "sim/campaign/background.h"
 #include "sim/campaign/campaign_folder.h"
-#include "sim/campaign/corpus_folder.h"
-#include "sim/campaign/kept_scenarios.h"
 #include "sim/campaign/seed_plan.h"
 #include "sim/findings/bundle.h"
 #include "sim/planted/mutant.h"

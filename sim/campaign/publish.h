@@ -3,7 +3,7 @@
 
 #include "reports/results/manifest.h"
 #include "reports/results/summary.h"
-#include "sim/campaign/last_merge.h"
+#include "sim/campaign/campaign_folder.h"
 #include "sim/process/stop_signal.h"
 
 #include <cstdint>

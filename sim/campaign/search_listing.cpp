@@ -2,7 +2,7 @@
 #include "sim/campaign/search_listing.h"
 
 #include "files/varied_path.h"
-#include "sim/campaign/corpus_folder.h"
+#include "sim/campaign/campaign_folder.h"
 #include "sim/campaign/guided_search.h"
 #include "sim/process/wall_clock.h"
 #include "sim/run.h"

@@ -9,7 +9,7 @@
 #include "files/write_file.h"
 #include "reports/results/manifest.h"
 #include "reports/results/summary.h"
-#include "sim/campaign/last_merge.h"
+#include "sim/campaign/campaign_folder.h"
 #include "sim/process/exit_code.h"
 
 #include <fmt/format.h>

@@ -219,9 +219,7 @@ void add_search_commands(CommandLine& line) {
     static std::string path;  // where the build stores the map of brokersim-search
     line.add("code-map", "",
              [] {
-                 require_written(write_file(path, write_code_map(value_or_fail(
-                                                      map_own_code(), ExitCode::environment))),
-                                 path);
+                 require_written(write_file(path, write_code_map(map_own_code())), path);
                  return ExitCode::ok;
              })
         .add_option("file", path)

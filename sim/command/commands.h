@@ -16,8 +16,7 @@ void add_run_command(CommandLine& line);
 
 /// The commands for any system: all that follow, up to those that need our broker.
 void add_general_commands(CommandLine& line);
-/// --completion prints a script for bash, zsh or fish. The script asks the program for the scenario
-/// names each time, with a hidden option, so it knows the user's scenarios too.
+/// --completion prints a script for bash, zsh or fish.
 void add_completion(CommandLine& line);
 void add_replay_command(CommandLine& line);
 void add_explain_command(CommandLine& line);

@@ -23,21 +23,6 @@
 namespace brokersim {
 namespace {
 
-/// Collects the lines of the full log for one event.
-class OneEvent final : public TraceSink {
-public:
-    explicit OneEvent(std::uint64_t event) : event_{event} {}
-    void line(std::uint64_t event, broker::Time time, std::string_view text) override {
-        if (event == event_) {
-            lines += event_line(event, time.nanoseconds(), text);
-        }
-    }
-    std::string lines;
-
-private:
-    std::uint64_t event_;
-};
-
 /// Lists the faults that began between two points of the failure-rate curve.
 std::string faults_between(const Subject& subject, const reports::FuturesAfter& before,
                            const reports::FuturesAfter& after) {
@@ -75,13 +60,12 @@ std::string deciding_lines(const Subject& subject, const reports::FutureCurve& c
     if (after.event - before.event > 1) {
         return faults_between(subject, before, after);
     }
-    OneEvent sink{after.event};
-    RunOptions options;
-    options.diagnose = false;
-    options.sink = &sink;
-    run_subject(subject, options);
+    std::string lines;
+    EventLog events{[&](std::string_view line) { lines += line; }};
+    events.print(after.event, after.event);
+    run_subject(subject, {.sink = &events, .diagnose = false});
     // The start of a network fault appears in no broker's log.
-    return sink.lines.empty() ? faults_between(subject, before, after) : sink.lines;
+    return lines.empty() ? faults_between(subject, before, after) : lines;
 }
 
 /// Whether the judge needs the brokers' log end offsets to detect this anomaly. A rerun that

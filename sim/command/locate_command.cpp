@@ -10,7 +10,6 @@
 #include "sim/locate/locate.h"
 #include "sim/process/print.h"
 #include "sim/process/stop_signal.h"
-#include "sim/runner/worker.h"
 #include "sim/selection/expectations.h"
 
 #include <fmt/format.h>
@@ -73,14 +72,7 @@ std::vector<std::uint64_t> seeds_for(const Subject& subject, const LocateCommand
 
 ExitCode locate_in(const Subject& subject, const LocateCommand& command) {
     StopSignal const stop;
-    LocateOptions options;
-    options.seeds = seeds_for(subject, command);
-    options.run = [&](std::uint64_t seed, const RunOptions& run) {
-        return run_timed(subject.scenario, seed, run, 0, &stop);
-    };
-    options.stops = [&] { return stop.asked(); };
-    options.plan = subject.recorded_plan();
-    Located const located = value_or_fail(locate(options), ExitCode::environment);
+    Located const located = locate(subject, seeds_for(subject, command), stop);
     if (stop.asked()) {
         return stop.exit_code();
     }

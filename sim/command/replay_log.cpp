@@ -21,19 +21,6 @@
 namespace brokersim {
 namespace {
 
-class PrintingSink final : public TraceSink {
-public:
-    explicit PrintingSink(const EventLog& events) : events_{events} {}
-    void line(std::uint64_t event, broker::Time time, std::string_view text) override {
-        if (events_.prints(event)) {
-            add_text(event_line(event, time.nanoseconds(), "    " + std::string{text}));
-        }
-    }
-
-private:
-    const EventLog& events_;
-};
-
 /// Returns two gdb command lines. The second defines `back`, which replays to the previous event.
 std::string debugger_text(const Subject& subject, std::uint64_t event) {
     std::string const replay = fmt::format("replay {} --seed {} --break-at ",
@@ -175,7 +162,7 @@ void ReplayLog::print_lanes(const Subject& subject, const Window& window) const 
 bool ReplayLog::play(const Subject& subject, const Window& window, const Events& only,
                      std::span<const Violation> violations) const {
     EventLog events;
-    PrintingSink sink{events};
+
     bool const prints = options_.log == "full";
     if (prints) {
         events.print(window.from, window.to, only);
@@ -191,7 +178,7 @@ bool ReplayLog::play(const Subject& subject, const Window& window, const Events&
     events.until(until_.value_or(UINT64_MAX));
     try {
         run_subject(subject,
-                    {.sink = prints ? &sink : nullptr, .observer = &events, .diagnose = false});
+                    {.sink = prints ? &events : nullptr, .observer = &events, .diagnose = false});
     } catch (const RunLeft& left) {
         flush_text();
         say("stopped after event {}{}\n", left.event,

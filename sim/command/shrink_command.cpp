@@ -8,8 +8,8 @@
 #include "sim/findings/bundle.h"
 #include "sim/findings/run_text.h"
 #include "sim/process/print.h"
-#include "sim/process/run_progress.h"
 #include "sim/process/wall_clock.h"
+#include "sim/process/watched_process.h"
 #include "sim/process/workers.h"
 #include "sim/run/shrink.h"
 

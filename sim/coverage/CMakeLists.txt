@@ -9,7 +9,7 @@ if(BROKERSIM_LOCATE)
 endif()
 
 brokersim_library(brokersim_symbols brokersim::symbols NOT_IN_RUNS
-    SOURCES changed_lines.cpp code_map.cpp symbols.cpp
+    SOURCES changed_lines.cpp code_map.cpp
     LINK brokersim::coverage brokersim::planted)
 
 # A second copy of the broker, which reports its basic blocks. Its objects define every symbol of

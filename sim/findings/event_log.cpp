@@ -1,7 +1,6 @@
 // Records events, stops before or after one, and prints them.
 #include "sim/findings/event_log.h"
 
-#include "files/output.h"
 #include "reports/diagnosis/timeline.h"
 #include "sim/engine/work_text.h"
 
@@ -28,14 +27,20 @@ void EventLog::on_step(std::uint32_t node, std::uint32_t /*incarnation*/,
     }
 }
 
-bool EventLog::prints(std::uint64_t event) const {
+bool EventLog::wants(std::uint64_t event) const {
     return event >= print_from_ && event <= print_to_ && is_listed(only_, event);
+}
+
+void EventLog::line(std::uint64_t event, Time time, std::string_view text) {
+    if (wants(event)) {
+        out_(event_line(event, time.nanoseconds(), "    " + std::string{text}));
+    }
 }
 
 void EventLog::end_event() {
     auto const [first, last] = remarks_.equal_range(event_);
-    for (auto remark = first; remark != last && prints(event_); ++remark) {
-        add_text(event_line(event_, time_.nanoseconds(), "    " + remark->second));
+    for (auto remark = first; remark != last; ++remark) {
+        line(event_, time_, remark->second);
     }
 }
 
@@ -46,9 +51,9 @@ void EventLog::on_event(std::uint64_t number, Time time, const Work& work) {
     if (until_ && number > *until_) {
         throw RunLeft{number - 1};
     }
-    if (prints(number)) {
-        add_text(event_line(number, time.nanoseconds(),
-                            work_text(static_cast<std::uint8_t>(work.kind), work.target)));
+    if (wants(number)) {
+        out_(event_line(number, time.nanoseconds(),
+                        work_text(static_cast<std::uint8_t>(work.kind), work.target)));
     }
     if (marks_.size() < reports::event_marks_max) {
         marks_.push_back(reports::EventMark{0, static_cast<std::uint8_t>(work.kind), work.target,

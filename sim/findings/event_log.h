@@ -1,10 +1,13 @@
 // Observers for repeating a run: they record its events, and can stop before or after one.
 #pragma once
 
+#include "files/output.h"
 #include "reports/results/bundle.h"
 #include "sim/observer.h"
+#include "sim/trace.h"
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
 #include <string>
@@ -18,20 +21,27 @@ struct RunLeft {
     std::uint64_t event = 0;
 };
 
-class EventLog final : public RunObserver {
+/// Pass it as the sink of the run as well, for the brokers' own lines.
+class EventLog final : public RunObserver, public TraceSink {
 public:
+    /// out: takes each printed line.
+    explicit EventLog(std::function<void(std::string_view)> out =
+                          [](std::string_view line) { add_text(line); })
+        : out_{std::move(out)} {}
+
     /// Raises SIGTRAP before the event with this number, for a debugger.
     void break_at(std::uint64_t event) { break_at_ = event; }
     /// Ends the run (throws RunLeft) after the event with this number.
     void until(std::uint64_t event) { until_ = event; }
     /// Prints the events of this range; with `only`, an ascending list, just those among them.
     void print(std::uint64_t from, std::uint64_t to,
-               std::optional<std::vector<std::uint64_t>> only) {
+               std::optional<std::vector<std::uint64_t>> only = {}) {
         print_from_ = from;
         print_to_ = to;
         only_ = std::move(only);
     }
-    [[nodiscard]] bool prints(std::uint64_t event) const;
+    [[nodiscard]] bool wants(std::uint64_t event) const override;
+    void line(std::uint64_t event, Time time, std::string_view text) override;
     /// Adds a line to the output of an event, if that event is printed.
     void remark(std::uint64_t event, std::string text) { remarks_.emplace(event, std::move(text)); }
     /// Prints the remarks of the current event. Called automatically when the next event begins;
@@ -53,6 +63,7 @@ public:
         const std::vector<std::uint64_t>& states) const;
 
 private:
+    std::function<void(std::string_view)> out_;
     std::multimap<std::uint64_t, std::string> remarks_;
     std::vector<reports::EventMark> marks_;
     std::optional<std::uint64_t> break_at_;

@@ -381,58 +381,6 @@ std::string failure_story(const RunResult& result, const reports::Timeline& time
     return reports::explain_text(timeline, result.diagnosis) + probes_alone(result);
 }
 
-namespace {
-
-/// The command-line words that name the run: scenario and seed, or the bundle if `path` is empty.
-std::string run_or_bundle(const std::string& bundle, const std::string& path, std::uint64_t seed) {
-    return path.empty() ? shell_quoted(bundle) : typed_run(path, seed);
-}
-
-}  // namespace
-
-std::string command_block(const std::string& bundle, const std::string& path,
-                          const RunResult& result) {
-    std::uint64_t const seed = result.seed;
-    std::string text;
-    const std::string& call = program_call();
-    std::string const run = run_or_bundle(bundle, path, seed);
-    std::string const what = bundle.empty() ? run : shell_quoted(bundle);
-    broker::append_text(text, "to see what happened:\n    {} replay {} --log short\n", call, what);
-    broker::append_text(text, "to explain it:\n    {} explain {}\n", call, what);
-    broker::append_text(text, "to see it in a browser:\n    {} report {}\n", call, what);
-    if (call == call_in_checkout && result.system.empty()) {
-        broker::append_text(
-            text,
-            "to rank the functions that may cause it, after another build:\n    ./dev locate {}\n",
-            what);
-    }
-    broker::append_text(text, "to shrink it:\n    {} shrink {}\n", call, what);
-    broker::append_text(text, "to reproduce it:\n    {} replay {}\n", call, run);
-    return text;
-}
-
-/// The commands to suggest for a hang; they replay the run only up to the event that hangs.
-std::string hang_commands(const std::string& bundle, const std::string& path,
-                          const RunResult& result) {
-    std::string const run = run_or_bundle(bundle, path, result.seed);
-    return fmt::format(
-        "to see what came before:\n    {3} replay {0} --log full --until {1}\n"
-        "to stop there in a debugger:\n    {3} replay {0} --break-at {2}\n"
-        "to reproduce it:\n    {3} replay {0}\n",
-        run, result.events - std::min<std::uint64_t>(result.events, 1), result.events,
-        program_call());
-}
-
-/// The commands to suggest for a run that has no failure to explain or shrink.
-std::string void_commands(const std::string& bundle, const std::string& path, std::uint64_t seed) {
-    std::string const run = run_or_bundle(bundle, path, seed);
-    return fmt::format(
-        "to see what happened:\n    {0} replay {1} --log short\n"
-        "to see it in a browser:\n    {0} report {1}\n"
-        "to reproduce it:\n    {0} replay {2}\n",
-        program_call(), bundle.empty() ? run : shell_quoted(bundle), run);
-}
-
 std::string headline_of(const RunResult& result) {
     using reports::RunIs;
     RunIs const run = result.stuck              ? RunIs::stuck
@@ -520,11 +468,30 @@ std::string failure_text(const RunResult& result) {
 
 std::string closing_block(const RunResult& result, const std::string& path,
                           const std::string& bundle) {
-    if (result.verdict != RunVerdict::fail) {
-        return verdict_text(result) + void_commands(bundle, path, result.seed);
+    std::string const run = path.empty() ? shell_quoted(bundle) : typed_run(path, result.seed);
+    std::string const what = bundle.empty() ? run : shell_quoted(bundle);
+    std::string text = failure_text(result);
+    auto const offer = [&](bool applies, std::string_view purpose, const std::string& words) {
+        text += applies ? fmt::format("to {}:\n    {} {}\n", purpose, program_call(), words) : "";
+    };
+    // A run that hangs or crashes can be replayed only up to its last event.
+    bool const is_lost = result.verdict == RunVerdict::fail && result.ended_by_watch;
+    bool const has_story = result.verdict == RunVerdict::fail && !is_lost;
+    offer(is_lost, "see what came before",
+          fmt::format("replay {} --log full --until {}", run,
+                      std::max<std::uint64_t>(result.events, 1) - 1));
+    offer(is_lost, "stop there in a debugger",
+          fmt::format("replay {} --break-at {}", run, result.events));
+    offer(!is_lost, "see what happened", "replay " + what + " --log short");
+    offer(has_story, "explain it", "explain " + what);
+    offer(!is_lost, "see it in a browser", "report " + what);
+    if (has_story && program_call() == call_in_checkout && result.system.empty()) {
+        text += "to rank the functions that may cause it, after another build:\n    ./dev locate " +
+                what + "\n";
     }
-    return failure_text(result) + (result.ended_by_watch ? hang_commands(bundle, path, result)
-                                                         : command_block(bundle, path, result));
+    offer(has_story, "shrink it", "shrink " + what);
+    offer(true, "reproduce it", "replay " + run);
+    return text;
 }
 
 }  // namespace brokersim

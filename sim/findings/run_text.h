@@ -36,7 +36,8 @@ std::string verdict_text(const RunResult& result);
 std::string failure_text(const RunResult& result);
 
 /// The last lines of a failure: failure_text(), and the commands that show it.
-/// path: of the scenario file, as typed on a command line. bundle: of the finding; empty: none.
+/// path: of the scenario file, as typed on a command line. bundle: of the finding. One of them may
+/// be empty.
 std::string closing_block(const RunResult& result, const std::string& path,
                           const std::string& bundle = {});
 
@@ -68,11 +69,6 @@ std::string fate_table(const RunResult& result);
 
 /// The outcome of a fault in words: "effective", "no target" and so on.
 std::string fate_text(ElementFate fate);
-
-/// The commands that show, explain, shrink and repeat a failure, each on its own line. bundle:
-/// empty if none was written. path: empty if only the bundle describes the run.
-std::string command_block(const std::string& bundle, const std::string& path,
-                          const RunResult& result);
 
 /// Formats a seed as "0x" and hexadecimal digits.
 std::string seed_text(std::uint64_t seed);

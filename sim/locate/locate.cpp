@@ -2,10 +2,8 @@
 #include "sim/locate/locate.h"
 
 #include "reports/results/groups.h"
-#include "sim/coverage/symbols.h"
 #include "sim/process/own_executable.h"
-
-#include <utility>
+#include "sim/runner/worker.h"
 
 namespace brokersim {
 namespace {
@@ -21,100 +19,63 @@ FailurePlace place_of(const RunResult& result) {
     return {result.diagnosis.event > 0 ? result.diagnosis.event : result.events, 0};
 }
 
-/// Plays the seeds in order, and collects the coverage of failing and passing runs.
-class Search {
-public:
-    explicit Search(const LocateOptions& options) : options_{options}, plan_{options.plan} {}
-
-    void run() {
-        for (std::uint64_t const seed : options_.seeds) {
-            if (failures_.size() >= options_.failures || (options_.stops && options_.stops())) {
-                break;
-            }
-            look_at(seed);
-        }
-        // If every run fails, use the failing runs in full as the baseline, including their steps
-        // after the failure.
-        for (std::size_t i = 0; passes_ == 0 && i < failures_.size(); ++i) {
-            record(failures_[i].seed, failures_[i].plan, FailurePlace{});
-        }
-    }
-    [[nodiscard]] Located result() const { return located_; }
-    [[nodiscard]] std::vector<double> bits() const {
-        Suspicion suspicion;
-        for (const Failed& failure : failures_) {
-            suspicion.add(failure.steps, usual_);
-        }
-        return suspicion.of_blocks();
-    }
-
-private:
-    struct Failed {
-        std::uint64_t seed = 0;
-        const std::vector<Element>* plan = nullptr;
-        std::deque<CoveredStep> steps;  // the last steps up to the failure, newest first
-    };
-
-    void look_at(std::uint64_t seed) {
-        RunOptions once;
-        once.plan = std::exchange(plan_, nullptr);
-        RunResult const result = options_.run(seed, once);
-        ++located_.runs;
-        if (result.ended_by_watch) {
-            return;  // the run exceeded the time limit, and so would its replay
-        }
-        if (result.verdict != RunVerdict::fail) {
-            if (passes_ < options_.passes) {
-                ++passes_;
-                record(seed, once.plan, FailurePlace{});
-            }
-            return;
-        }
-        std::string const group = reports::group_of(result.signature);
-        if (failures_.empty()) {
-            located_.group = group;
-            located_.seed = seed;
-        }
-        if (group == located_.group) {
-            ++located_.failures;
-            failures_.push_back({seed, once.plan, record(seed, once.plan, place_of(result))});
-        }
-    }
-    std::deque<CoveredStep> record(std::uint64_t seed, const std::vector<Element>* plan,
-                                   const FailurePlace& failure) {
-        StepRecorder recorder{usual_, failure};
-        RunOptions observed;
-        observed.plan = plan;
-        observed.observer = &recorder;
-        observed.diagnose = false;
-        options_.run(seed, observed);
-        return recorder.last_steps();
-    }
-
-    const LocateOptions& options_;
-    const std::vector<Element>* plan_;
-    UsualCode usual_;
-    std::vector<Failed> failures_;
-    std::uint64_t passes_ = 0;
-    Located located_;
-};
-
 }  // namespace
 
-std::expected<Located, std::string> locate(const LocateOptions& options) {
-    Search search{options};
-    search.run();
-    Located located = search.result();
-    std::vector<double> const bits = search.bits();
+Located locate(const Subject& subject, std::span<const std::uint64_t> seeds,
+               const StopSignal& stop) {
+    constexpr std::size_t failures_max = 12;
+    constexpr std::size_t passes_max = 10;  // they are the baseline
+    auto const play = [&](std::size_t place, RunOptions options) {
+        options.plan = place == 0 ? subject.recorded_plan() : nullptr;
+        return run_timed(subject.scenario, seeds[place], options, 0, &stop);
+    };
+    UsualCode usual;
+    auto const record = [&](std::size_t place, const FailurePlace& failure) {
+        StepRecorder recorder{usual, failure};
+        play(place, {.observer = &recorder, .diagnose = false});
+        return recorder.last_steps();
+    };
+    Located located;
+    std::map<std::size_t, std::deque<CoveredStep>> failures;  // their last steps, by place
+    std::size_t passes = 0;
+    for (std::size_t place = 0;
+         place < seeds.size() && failures.size() < failures_max && !stop.asked(); ++place) {
+        RunResult const result = play(place, {});
+        ++located.runs;
+        if (result.ended_by_watch) {
+            continue;  // the run exceeded the time limit, and so would its replay
+        }
+        if (result.verdict != RunVerdict::fail) {
+            if (passes++ < passes_max) {
+                record(place, {});
+            }
+            continue;
+        }
+        std::string const group = reports::group_of(result.signature);
+        if (failures.empty()) {
+            located.group = group;
+            located.seed = seeds[place];
+        }
+        if (group == located.group) {
+            failures.emplace(place, record(place, place_of(result)));
+        }
+    }
+    // If every run fails, use the failing runs in full as the baseline, including their steps
+    // after the failure.
+    for (auto failure = failures.begin(); passes == 0 && failure != failures.end(); ++failure) {
+        record(failure->first, {});
+    }
+    Suspicion suspicion;
+    for (const auto& [place, steps] : failures) {
+        suspicion.add(steps, usual);
+    }
+    std::vector<double> const bits = suspicion.of_blocks();
     std::vector<std::uint64_t> addresses;
     for (Block block = 0; block < bits.size(); ++block) {
         addresses.push_back(address_of(block));
     }
-    auto const places = places_of(own_executable(), addresses);
-    if (!places) {
-        return std::unexpected{places.error()};
-    }
-    located.functions = rank_functions(bits, *places);
+    located.failures = failures.size();
+    located.functions = rank_functions(bits, places_of(own_executable(), addresses));
     return located;
 }
 

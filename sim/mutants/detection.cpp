@@ -110,7 +110,7 @@ std::vector<ListedRuns> lists_for(const MutantsCommand& command) {
 /// Whether some run of the lists executes a line that the patch changes, in the broker without it.
 bool reaches_patch(std::span<ListedRuns> lists, const PatchFile& patch) {
     std::string const executable = search_executable();
-    CodeMap const map = value_or_fail(code_map_of(executable), ExitCode::unsupported);
+    CodeMap const map = code_map_of(executable);
     std::set<std::uint64_t> blocks;
     for (const CodeLine* const line :
          code_of_changes(changed_in(patch.diff, DiffSide::before), map, shared_files()).code) {

@@ -9,7 +9,7 @@
 #include "reports/results/merge.h"
 #include "reports/results/stored_members.h"
 #include "sim/findings/run_text.h"
-#include "sim/mutants/scoreboard.h"
+#include "sim/mutants/score.h"
 #include "sim/mutants/selection.h"
 #include "sim/planted/mutant.h"
 #include "sim/planted/mutant_build.h"

@@ -1,12 +1,17 @@
-// Percentiles, the most frequent detector, and one line of text.
+// Percentiles and the most frequent detector, as text and as JSON.
 #include "sim/mutants/score.h"
 
 #include "reports/results/results.h"
+#include "reports/results/stored_members.h"
 #include "scenarios/src/format/properties.h"
+#include "sim/mutants/measure.h"
+#include "sim/planted/patch_file.h"
 
 #include <fmt/format.h>
+#include <nlohmann/json.hpp>
 
 #include <algorithm>
+#include <sstream>
 
 namespace brokersim {
 namespace {
@@ -52,6 +57,18 @@ bool is_larger(const MinimalSize& now, const MinimalSize& before) {
 
 std::string seeds_text(std::uint64_t seeds, std::uint64_t budget) {
     return seeds > budget ? fmt::format(">{}", budget) : std::to_string(seeds);
+}
+
+using Json = nlohmann::ordered_json;
+using reports::StoredMembers;
+
+Json head(std::string_view type) {
+    return Json{{"v", 1}, {"type", std::string{type}}};
+}
+
+/// Missing values are null.
+Json or_null(const std::string& text) {
+    return text.empty() ? Json(nullptr) : Json(text);
 }
 
 }  // namespace
@@ -184,6 +201,163 @@ std::string score_line(const MutantScore& score, const AcceptedScore* accepted) 
                        fmt::format("{}/{}", figures.found, figures.campaigns), seeds, detector,
                        or_dash(figures.history), time,
                        figures.minimal ? text_of(*figures.minimal) : "-");
+}
+
+void members(StoredMembers& json, MinimalSize& size) {
+    json.required("brokers", size.brokers);
+    json.required("faults", size.faults);
+    json.required("messages", size.messages);
+    json.required("events", size.events);
+    json.required("virtual_ns", size.virtual_ns);
+}
+
+void members(StoredMembers& json, SwarmScore& swarm) {
+    json.required("campaigns", swarm.campaigns);
+    json.required("found", swarm.found);
+    json.required("budget", swarm.budget);
+}
+
+void members(StoredMembers& json, AcceptedScore& one) {
+    json.required("id", one.id);
+    json.required("tier", one.tier);
+    json.required("scenario", one.scenario);
+    json.required("campaigns", one.campaigns);
+    json.required("found", one.found);
+    json.required("budget", one.budget);
+    json.required("median", one.median);
+    json.required("p95", one.p95);
+    for (auto [key, text] : {std::pair{"detector", &one.detector}, {"history", &one.history}}) {
+        Json value = or_null(*text);
+        json.required(key, value);
+        if (json.is_reading() && value.is_string()) {
+            value.get_to(*text);
+        }
+    }
+    json.nested("minimal", one.minimal);
+    json.nested("swarm", one.swarm);
+}
+
+std::expected<Scoreboard, std::string> parse_scoreboard(const std::string& text) {
+    auto file = reports::parse_stored(text);
+    if (!file) {
+        return std::unexpected(file.error());
+    }
+    Scoreboard board;
+    for (const auto& [name, object] : (*file)["mutants"].items()) {
+        auto one = StoredMembers::read<AcceptedScore>(object);
+        if (!one) {
+            return std::unexpected(name + ":" + one.error());
+        }
+        one->name = name;
+        board.emplace(name, *one);
+    }
+    return board;
+}
+
+std::string to_json(const Scoreboard& board) {
+    std::string text = "{\"v\": 1, \"mutants\": {";
+    std::string_view separator = "\n";
+    for (const auto& [name, one] : board) {
+        text += fmt::format("{}{}: {}", separator, Json(name).dump(),
+                            reports::json_text(StoredMembers::write(one)));
+        separator = ",\n";
+    }
+    return text + "\n}}\n";
+}
+
+std::string list_line(const PatchFile& patch, const std::string& scenario, bool built) {
+    Json json = head("mutant");
+    json["id"] = or_null(patch.id);
+    json["name"] = patch.name;
+    json["tier"] = std::string{name_of(patch.tier)};
+    json["title"] = patch.title;
+    json["story"] = patch.story;
+    json["source"] = patch.source;
+    json["needs"] = patch.needs;
+    json["trigger"] = patch.trigger;
+    json["detectors"] = patch.detectors;
+    json["target"] = patch.target;
+    json["scenario"] = scenario;
+    json["budget"] = patch.seeds_max();
+    json["built"] = built;
+    return reports::json_text(json);
+}
+
+std::string score_json(const MutantScore& score, const AcceptedScore* accepted) {
+    constexpr std::int64_t ms = 1'000'000;
+    const AcceptedScore& figures = score.figures;
+    bool const known = accepted != nullptr && accepted->scenario == figures.scenario;
+    Json json = head("mutant");
+    json["id"] = or_null(figures.id);
+    json["name"] = figures.name;
+    json["tier"] = figures.tier;
+    json["scenario"] = figures.scenario;
+    json["detected"] = score.is_found();
+    json["campaigns"] = {
+        {"run", figures.campaigns}, {"found", figures.found}, {"seeds", score.seeds}};
+    json["budget"] = figures.budget;
+    json["seeds_to_detection"] = {
+        {"median", figures.median}, {"p95", figures.p95}, {"max", score.slowest}};
+    json["detector"] = {{"first", or_null(figures.detector)},
+                        {"expected", score.patch.detectors},
+                        {"previous", known ? or_null(accepted->detector) : Json(nullptr)},
+                        {"changed", known && accepted->detector != figures.detector},
+                        {"later_than_expected", score.is_later_than_expected()}};
+    json["history_finding"] = or_null(figures.history);
+    json["virtual_ns"] = score.virtual_ns;
+    json["wall_ms"] = score.wall_ns / ms;
+    json["minimal"] = figures.minimal ? StoredMembers::write(*figures.minimal) : Json(nullptr);
+    json["runs"] = score.runs;
+    json["void"] = score.voided;
+    json["unproven"] = score.is_unproven();
+    Json alarms = Json::array();
+    for (const FalseAlarm& alarm : score.false_alarms) {
+        alarms.push_back({{"seed", fmt::format("{:#x}", alarm.seed)},
+                          {"verdict", alarm.verdict},
+                          {"violated", alarm.violated}});
+    }
+    json["false_alarms"] = alarms;
+    json["repro"] = or_null(score.repro);
+    return reports::json_text(json);
+}
+
+std::string unmeasured_json(const PatchFile& patch, std::string_view state, std::string_view why) {
+    Json json = head("mutant");
+    json["id"] = or_null(patch.id);
+    json["name"] = patch.name;
+    json["tier"] = std::string{name_of(patch.tier)};
+    json["detected"] = nullptr;
+    json["state"] = std::string{state};
+    json["why"] = std::string{why};
+    return reports::json_text(json);
+}
+
+std::string to_json(const MutantsSummary& summary) {
+    Json json = head("summary");
+    json["tiers"] = Json::object();
+    for (const auto& [tier, count] : summary.tiers) {
+        json["tiers"][tier] = {{"found", count.found}, {"of", count.of}};
+    }
+    json["false_alarms"] = summary.false_alarms;
+    json["detectors_changed"] = summary.detectors_changed;
+    json.update(summary.unmeasured);
+    json["unproven"] = summary.unproven;
+    json["differences"] = summary.differences;
+    json["seed"] = fmt::format("{:#x}", summary.seed);
+    json["exit_code"] = summary.code;
+    return reports::json_text(json);
+}
+
+std::optional<MinimalSize> parse_shrunk(const std::string& output) {
+    std::istringstream lines{output};
+    for (std::string line; std::getline(lines, line);) {
+        Json const json = Json::parse(line, nullptr, false);
+        if (json.is_object() && json.value("type", "") == "shrunk" &&
+            json.value("finished", false)) {
+            return StoredMembers::read<MinimalSize>(json).value();
+        }
+    }
+    return std::nullopt;
 }
 
 }  // namespace brokersim

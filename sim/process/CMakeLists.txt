@@ -1,6 +1,6 @@
 brokersim_library(brokersim_process brokersim::process NOT_IN_RUNS
-    SOURCES cgroup_limits.cpp exit_code.cpp own_executable.cpp print.cpp process_clock.cpp
-            run_program.cpp run_progress.cpp stop_signal.cpp subprocess.cpp watched_process.cpp
+    SOURCES exit_code.cpp own_executable.cpp print.cpp
+            run_program.cpp stop_signal.cpp subprocess.cpp watched_process.cpp
             worker_count.cpp workers.cpp
     LINK brokersim::files brokersim::engine)
 # Apart from the rest, because brokersim::sim offers it to programs without the command line.

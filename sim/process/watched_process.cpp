@@ -1,19 +1,39 @@
-// Samples the shared progress and the clocks of a child twenty times a second.
+// The child publishes each event. The parent samples that, the child's CPU clock and its state in
+// /proc twenty times a second.
 #include "sim/process/watched_process.h"
 
+#include "files/text_input.h"
 #include "sim/engine/work_text.h"
 #include "sim/process/environment.h"
 #include "sim/process/wall_clock.h"
 
 #include <fmt/core.h>
 
+#include <algorithm>
+#include <ctime>
 #include <new>
+#include <sstream>
+#include <string>
 #include <sys/mman.h>
 #include <unistd.h>
 #include <utility>
 
 namespace brokersim {
 namespace {
+
+// A lock would not work across processes.
+static_assert(std::atomic<std::uint64_t>::is_always_lock_free);
+
+RunProgress unshared_progress;
+RunProgress* current_progress = &unshared_progress;
+
+/// The scheduler's state letter, as in proc_pid_stat(5); 'X' if the process does not exist.
+char state_letter_of(int pid) {
+    // "PID (NAME) STATE ...", where the name may contain parentheses.
+    std::string const line = read_bytes(fmt::format("/proc/{}/stat", pid)).value_or("");
+    std::size_t const name_end = line.rfind(") ");
+    return name_end == std::string::npos ? 'X' : line[name_end + 2];
+}
 
 constexpr const char* progress_variable = "BROKERSIM_PROGRESS_FD";
 
@@ -36,6 +56,87 @@ Program with_progress(Program program, int descriptor) {
 }
 
 }  // namespace
+
+RunProgress& own_progress() {
+    return *current_progress;
+}
+
+void share_progress(RunProgress& shared) {
+    current_progress = &shared;
+}
+
+RunTimer::RunTimer(std::uint64_t seed, std::int64_t limit_ns, AtLimit at_limit,
+                   const StopSignal* stop)
+    : stop_{stop}, next_check_ns_{at_limit == AtLimit::end_run ? 0 : INT64_MAX} {
+    progress_.seed = seed;
+    progress_.cpu_deadline_ns = cpu_ns() + std::min(limit_ns, INT64_MAX / 2);
+}
+
+void RunTimer::on_event(std::uint64_t event, Time now, const Work& work) {
+    constexpr std::uint64_t events_per_check = 64;
+    constexpr std::memory_order relaxed = std::memory_order_relaxed;
+    std::uint64_t const steps = progress_.steps.load(relaxed) + 1;
+    progress_.steps.store(steps, relaxed);
+    progress_.is_in_event.store(true, relaxed);
+    progress_.event.store(event, relaxed);
+    progress_.time_ns.store(now.nanoseconds(), relaxed);
+    progress_.kind.store(work.kind, relaxed);
+    progress_.target.store(work.target, relaxed);
+    if (steps % events_per_check == 0) {
+        check_limit();
+    }
+}
+
+void RunTimer::check_limit() {
+    // Reading the CPU clock costs a system call, so read it only once the cheap wall clock, which
+    // is never slower, shows that the limit may have been reached.
+    if (std::int64_t const now_ns = wall_clock_ns(); now_ns >= next_check_ns_) {
+        std::int64_t const left_ns = progress_.cpu_deadline_ns - cpu_ns();
+        is_over_limit_ = left_ns <= 0;
+        next_check_ns_ = now_ns + left_ns;
+    }
+}
+
+std::int64_t cpu_ns_of(int pid) {
+    clockid_t clock{};
+    timespec used{};
+    if (pid <= 0 || clock_getcpuclockid(pid, &clock) != 0 || clock_gettime(clock, &used) != 0) {
+        return 0;
+    }
+    return static_cast<std::int64_t>(used.tv_sec) * second_ns + used.tv_nsec;
+}
+
+std::optional<int> live_child_of(int pid) {
+    std::istringstream children{
+        read_bytes(fmt::format("/proc/{0}/task/{0}/children", pid)).value_or("")};
+    for (int child = 0; children >> child;) {
+        if (char const state = state_letter_of(child); state != 'X' && state != 'Z') {
+            return child;
+        }
+    }
+    return std::nullopt;
+}
+
+ProcessClock::ProcessClock(int pid)
+    : pid_{pid}, cpu_at_start_ns_{cpu_ns_of(pid)}, sampled_at_ns_{wall_clock_ns()} {}
+
+ProcessClock::Reading ProcessClock::read() {
+    std::int64_t const now_ns = wall_clock_ns();
+    std::int64_t const used_ns = std::max(cpu_ns_of(pid_) - cpu_at_start_ns_, reading_.cpu_ns);
+    char const state = state_letter_of(pid_);
+    // Disk sleep ('D') counts as blocked only if the process used no CPU time since the last
+    // sample. Otherwise it is working, and merely slowed by page faults.
+    bool const is_blocked = state != 'R' && (state != 'D' || used_ns == reading_.cpu_ns);
+    // Count an interval as blocked only if the samples at both of its ends say so: the process may
+    // have computed until just before the second sample.
+    if (is_blocked && was_blocked_) {
+        reading_.blocked_ns += std::min(now_ns - sampled_at_ns_, second_ns);
+    }
+    reading_.cpu_ns = used_ns;
+    was_blocked_ = is_blocked;
+    sampled_at_ns_ = now_ns;
+    return reading_;
+}
 
 std::string Hang::text() const {
     return fmt::format("event {} does not end, at {}.{:03} s: {}", event, time_ns / second_ns,

@@ -1,17 +1,18 @@
 // WatchedProcess: a child that plays runs, and the parent's watchdog over it.
 //
 // A broker that loops within one step cannot be stopped from inside its process. So the child
-// publishes its progress in shared memory (run_progress.h), and the parent kills it when
+// publishes its progress in shared memory, and the parent kills it when
 //  - a run is over its CPU limit and has then spent one more second in a single event, or
 //  - the child has a timeout, and has computed for 3 s longer or been blocked five times as long.
 // The 3 s let a run end itself at a limit that equals the timeout; a blocked child may be waiting
-// for a file. Waiting for a processor never counts (process_clock.h).
+// for a file. Waiting for a processor never counts.
 #pragma once
 
-#include "sim/process/process_clock.h"
-#include "sim/process/run_progress.h"
+#include "sim/engine/run_watch.h"
+#include "sim/process/stop_signal.h"
 #include "sim/process/subprocess.h"
 
+#include <atomic>
 #include <cstdint>
 #include <functional>
 #include <optional>
@@ -20,6 +21,94 @@
 #include <vector>
 
 namespace brokersim {
+
+/// The child writes it and the parent reads it.
+struct RunProgress {
+    std::atomic<std::uint64_t> seed = 0;
+    /// The reading of the process's CPU clock at which the run has used up its limit.
+    std::atomic<std::int64_t> cpu_deadline_ns = 0;
+    /// Counts the events of all runs of the process, so that the parent sees progress even if two
+    /// runs show the same event number.
+    std::atomic<std::uint64_t> steps = 0;
+    std::atomic<bool> is_in_event = false;
+    std::atomic<std::uint64_t> event = 0;
+    std::atomic<std::int64_t> time_ns = 0;  // the virtual time of the current event
+    std::atomic<WorkKind> kind = WorkKind::phase;
+    std::atomic<std::uint32_t> target = 0;
+
+    /// From this wall-clock time on, the process may work for `timeout_ns`, in runs or outside
+    /// them. 0: no timeout.
+    std::atomic<std::int64_t> timeout_from_ns = 0;
+    std::atomic<std::int64_t> timeout_ns = 0;
+};
+
+/// The progress of this process. No other process reads it before share_progress().
+RunProgress& own_progress();
+void share_progress(RunProgress& shared);
+
+/// Publishes the events of a run in own_progress(), and enforces the run's limit of CPU time. A run
+/// never blocks, so a busy machine does not make it reach the limit. Only one may exist at a time.
+class RunTimer final : public RunWatch {
+public:
+    /// What happens when a run reaches its limit of CPU time. With keep_running the run continues,
+    /// but from then on an event that does not end counts as a hang.
+    enum class AtLimit : std::uint8_t { end_run, keep_running };
+    /// stop: also ends the run, before its next event; may be nullptr.
+    RunTimer(std::uint64_t seed, std::int64_t limit_ns, AtLimit at_limit,
+             const StopSignal* stop = nullptr);
+    ~RunTimer() override { progress_.is_in_event = false; }
+
+    // RunWatch
+    [[nodiscard]] bool ends_run() const override {
+        return is_over_limit_ || (stop_ != nullptr && stop_->asked());
+    }
+    void on_event(std::uint64_t event, Time now, const Work& work) override;
+    void on_end() override { progress_.is_in_event = false; }
+
+private:
+    void check_limit();
+
+    RunProgress& progress_ = own_progress();
+    const StopSignal* stop_;
+    /// The earliest wall-clock time at which the run can reach its limit of CPU time.
+    std::int64_t next_check_ns_;
+    bool is_over_limit_ = false;
+};
+
+// ProcessClock: the time for which a process itself is to blame.
+//
+// A process that hangs either spins or is blocked, so the clock counts CPU time and sleep. A
+// process that waits for a processor does neither: on a crowded or throttled machine it is slow,
+// and its clock stands still.
+
+/// The CPU time that a process has used; 0 if it no longer exists.
+std::int64_t cpu_ns_of(int pid);
+/// The oldest child of a process that has not ended.
+std::optional<int> live_child_of(int pid);
+
+class ProcessClock {
+public:
+    struct Reading {
+        std::int64_t cpu_ns = 0;
+        std::int64_t blocked_ns = 0;
+    };
+
+    ProcessClock() = default;
+    /// Measures the times of process `pid` from now on.
+    explicit ProcessClock(int pid);
+
+    [[nodiscard]] int pid() const { return pid_; }
+    /// Call it several times a second, because it samples the state of the process. A long time
+    /// between two calls counts as one second: the caller was suspended, and the process with it.
+    [[nodiscard]] Reading read();
+
+private:
+    int pid_ = -1;
+    std::int64_t cpu_at_start_ns_ = 0;
+    std::int64_t sampled_at_ns_ = 0;
+    bool was_blocked_ = false;
+    Reading reading_;
+};
 
 /// The event in which a child hangs, or has died.
 struct Hang {

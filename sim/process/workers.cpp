@@ -5,9 +5,9 @@
 #include "files/output.h"
 #include "sim/process/exit_code.h"
 #include "sim/process/run_program.h"
-#include "sim/process/run_progress.h"
 #include "sim/process/subprocess.h"
 #include "sim/process/wall_clock.h"
+#include "sim/process/watched_process.h"
 #include "sim/process/worker_count.h"
 
 #include <fmt/format.h>

@@ -11,8 +11,8 @@
 #include "sim/findings/run_text.h"
 #include "sim/findings/subject.h"
 #include "sim/planted/mutant.h"
-#include "sim/process/run_progress.h"
 #include "sim/process/wall_clock.h"
+#include "sim/process/watched_process.h"
 #include "sim/process/workers.h"
 #include "sim/selection/expectations.h"
 

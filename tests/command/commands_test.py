@@ -212,14 +212,14 @@ def test_completion():
              ("scenario fm", ["fmt"]), ("scenario check --j", ["--json"]),
              ("replay --wa", ["--watch"]), ("run scenarios/none", []), ("run che", [])]
     for line, offered in cases:
-        words = ["brokersim", *line.split(" ")]
+        words = [BROKERSIM, *line.split(" ")]
         program = (f"{script}\nCOMP_WORDS=({' '.join(words)}) COMP_CWORD={len(words) - 1}\n"
                    "_brokersim\necho ${COMPREPLY[@]}")
         done = subprocess.run(["bash", "-c", program], text=True, capture_output=True, check=False)
         assert done.stdout.split() == offered, f"completion of \"{line}\""
     for shell in ("zsh", "fish"):
         code, script, _ = call("--completion", shell)
-        assert code == 0 and "until-fail" in script, f"completion for {shell}"
+        assert code == 0 and "--complete " in script, f"completion for {shell}"
     assert call("--completion", "tcsh")[0] == 2, "completion for no shell we know"
 
 

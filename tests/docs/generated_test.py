@@ -41,15 +41,15 @@ def test_the_picture_is_current():
 
 def test_the_reference_has_every_option_that_completion_knows():
     """The page comes from parsing --help, the completion from the parser's own options."""
-    script = subprocess.run([BUILD / "sim/brokersim", "--completion", "fish"], check=True,
-                            capture_output=True, text=True).stdout
     page = (ROOT / "docs/reference/commands.md").read_text()
-    sections = dict(re.findall(r"^##+ (.*)\n((?:(?!##).*\n)*)", page, re.MULTILINE))
-    options = re.findall(r"-n '([^']*)' -l (?!help )([\w-]+)", script)
-    assert len(options) > 100
-    for condition, option in options:
-        command = " ".join(["brokersim", *re.findall(r"subcommand_from (\w+)", condition)])
-        assert re.search(rf"^- `(-\w, )?--{option}[ `]", sections[command], re.MULTILINE), option
+    count = 0
+    for command, section in re.findall(r"^##+ brokersim(.*)\n((?:(?!##).*\n)*)", page, re.M):
+        offers = subprocess.run([BUILD / "sim/brokersim", "--complete", *command.split(), "--"],
+                                check=True, capture_output=True, text=True).stdout
+        for option in re.findall(r"^--(?!help\t)[\w-]+", offers, re.M):
+            count += 1
+            assert re.search(rf"^- `(-\w, )?{option}[ `]", section, re.M), option
+    assert count > 100
 
 
 @pytest.mark.one_process

@@ -1,7 +1,7 @@
 // Bugs across campaigns: known entries, the comparison with the previous campaign, and tickets.
 #include "reports/pages/bug_card.h"
 #include "reports/pages/campaign_page.h"
-#include "reports/results/previous_campaign.h"
+#include "reports/results/comparison.h"
 #include "tests/reports/campaign_samples.h"
 
 #include <catch2/catch.hpp>

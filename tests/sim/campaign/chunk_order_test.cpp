@@ -1,5 +1,5 @@
 // Tests of the order in which a part runs its chunks.
-#include "sim/campaign/chunk_order.h"
+#include "sim/campaign/seed_plan.h"
 
 #include <catch2/catch.hpp>
 

@@ -1,7 +1,6 @@
 // The results of a guided search: the numbers of its chunks, and the lines that it reached.
 #include "reports/results/summary.h"
-#include "sim/campaign/reach_tracker.h"
-#include "sim/campaign/search_chunks.h"
+#include "sim/campaign/guided_search.h"
 
 #include <catch2/catch.hpp>
 

@@ -1,7 +1,7 @@
 // Tests of the ranking behind `locate`, with blocks made up here.
 #include "sim/locate/suspicion.h"
 
-#include "sim/coverage/symbols.h"
+#include "sim/coverage/code_map.h"
 
 #include <catch2/catch.hpp>
 

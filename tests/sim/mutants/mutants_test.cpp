@@ -2,7 +2,6 @@
 #include "scenarios/parser.h"
 #include "sim/mutants/needs.h"
 #include "sim/mutants/score.h"
-#include "sim/mutants/scoreboard.h"
 
 #include <catch2/catch.hpp>
 

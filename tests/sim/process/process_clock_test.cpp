@@ -1,7 +1,6 @@
 // Tests of ProcessClock: a spin and a block count, and waiting for a processor does not.
-#include "sim/process/process_clock.h"
-
 #include "sim/process/subprocess.h"
+#include "sim/process/watched_process.h"
 #include "tests/sim/process/hanging_work.h"
 
 #include <catch2/catch.hpp>
