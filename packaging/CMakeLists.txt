@@ -49,6 +49,9 @@ install(DIRECTORY ${PROJECT_SOURCE_DIR}/scenarios/library
     ${PROJECT_SOURCE_DIR}/scenarios/regressions ${PROJECT_SOURCE_DIR}/scenarios/systems
     DESTINATION share/brokersim/scenarios FILES_MATCHING PATTERN "*.json" PATTERN "*.jsonc"
     PATTERN "*.jsonl" PATTERN own EXCLUDE)
+# The headers of some are scenarios.
+install(DIRECTORY ${PROJECT_SOURCE_DIR}/faults/mutants DESTINATION share/brokersim/faults
+    FILES_MATCHING PATTERN "*.patch" PATTERN checker EXCLUDE)
 install(FILES ${PROJECT_SOURCE_DIR}/scenarios/scenario.v1.schema.json
     DESTINATION share/brokersim/scenarios)
 install(FILES ${PROJECT_SOURCE_DIR}/reports/import/recorder.py

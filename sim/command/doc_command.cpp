@@ -11,6 +11,7 @@
 #include "sim/command/command_line.h"
 #include "sim/process/exit_code.h"
 #include "sim/process/print.h"
+#include "sim/selection/scenarios.h"
 
 #include <fmt/format.h>
 
@@ -27,7 +28,7 @@ namespace {
 
 void print_coverage() {
     std::map<std::string, std::string> covered;
-    for (const std::string& path : list_scenarios(library_roots())) {
+    for (const std::string& path : scenario_files(library_roots())) {
         ParseOutcome const outcome = parse_scenario(path);
         if (!outcome.scenario) {
             continue;

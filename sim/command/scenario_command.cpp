@@ -5,6 +5,7 @@
 #include "files/text_input.h"
 #include "files/write_file.h"
 #include "reports/results/stored_members.h"
+#include "scenarios/src/format/extends.h"
 #include "scenarios/src/format/knobs.h"
 #include "scenarios/src/format/layout.h"
 #include "scenarios/src/format/library.h"
@@ -258,7 +259,7 @@ ExitCode show_scenario(const ShowScenario& command) {
     } else if (command.resolved) {
         print_json(resolved_text(scenario));
     } else {
-        print_text(value_or_fail(read_text(split_child(path).path), ExitCode::environment,
+        print_text(value_or_fail(text_of_file(split_child(path).path), ExitCode::environment,
                                  "cannot read " + path)
                        .text);
     }
@@ -325,6 +326,9 @@ ExitCode new_scenario_command(const std::string& asked, const std::string& base,
 ExitCode format_scenarios(const std::vector<std::string>& paths, bool check) {
     ExitCode code = ExitCode::ok;
     for (const std::string& path : paths) {
+        if (path.ends_with(".patch")) {
+            continue;  // a canary without a file of its own
+        }
         std::expected<Text, std::string> const read = read_text(path);
         std::string const laid = read ? format_scenario({path, read->text}) : "";
         if (!read) {

@@ -183,8 +183,8 @@ std::vector<ImpossibleBug> read_impossible() {
 }
 
 std::string scenario_of(const PatchFile& patch) {
-    if (patch.scenario.empty()) {
-        return std::string{swarm};
+    if (patch.is_canary || patch.scenario.empty()) {
+        return patch.is_canary ? patch.path : std::string{swarm};
     }
     files::path const in_library = files::path{"scenarios/library"} / patch.scenario;
     std::error_code error;

@@ -22,7 +22,7 @@ namespace files = std::filesystem;
 constexpr std::size_t changed_lines_max = 20;
 constexpr std::array<std::string_view, 8> required = {"id",    "title",   "story",     "source",
                                                       "needs", "trigger", "detectors", "tier"};
-constexpr std::array<std::string_view, 2> optional = {"budget", "scenario"};
+constexpr std::array<std::string_view, 3> optional = {"budget", "scenario", "canary"};
 constexpr std::array<std::string_view, 4> joined = {"title", "story", "source", "trigger"};
 constexpr std::array<std::string_view, 5> tier_names = {"smoke", "nightly", "directed", "dialogue",
                                                         "impossible"};
@@ -73,6 +73,7 @@ std::string fill(PatchFile& patch, Keys& keys, Origin origin) {
     patch.source = keys["source"];
     patch.needs = words_of(keys["needs"]);
     patch.trigger = keys["trigger"];
+    patch.is_canary = origin == Origin::catalogue && keys.contains("canary");
     patch.detectors = words_of(keys["detectors"]);
     patch.scenario = keys["scenario"] == "swarm" ? "" : keys["scenario"];
     if (std::string const tier = keys["tier"]; !tier.empty()) {

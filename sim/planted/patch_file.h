@@ -1,7 +1,7 @@
 // PatchFile: a planted bug as its patch file describes it, and whether the patch still applies.
 //
 //   # key: value     keys id, title, story, source, needs, trigger, detectors, tier; also budget,
-//                    scenario; the lines of title, story, source and trigger are joined
+//                    scenario, canary; the lines of title, story, source and trigger are joined
 //   --- a/PATH       then one unified diff against one existing source of broker_core
 //   +++ b/PATH
 // Unknown, repeated or missing keys are errors. In a patch from outside the catalogue, any text may
@@ -40,6 +40,7 @@ struct PatchFile {
     Tier tier = Tier::nightly;
     std::optional<std::uint64_t> budget;  // seeds per campaign; empty: the tier's default
     std::string scenario;                 // relative to the library; empty: the swarm
+    bool is_canary = false;               // it is a scenario itself, which extends `scenario`
     std::string target;                   // the source that it changes
 
     [[nodiscard]] bool is_catalogued() const { return !id.empty(); }

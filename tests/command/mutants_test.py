@@ -300,3 +300,16 @@ def test_selection(tmp_path):
                              ROOT / f"faults/mutants/{NAME}.patch"], cwd=ROOT, capture_output=True,
                             text=True, check=False)
     assert result.returncode == 77 or result.returncode == 3, f"no build tree: 77: {result.stderr}"
+
+
+def test_a_patch_is_its_own_canary(tmp_path):
+    bug = "ack-by-offset-only"
+    assert not (ROOT / f"scenarios/library/canaries/{bug}.json").exists()
+    listed = lines_of(run("scenario", "list", "scenarios/library/canaries", "--json"))
+    assert bug in [row["name"] for row in listed]
+    assert json.loads(run("scenario", "show", bug, cwd=tmp_path).stdout)["name"] == bug
+    (tmp_path / "mine.json").write_text(json.dumps(
+        {"format": 1, "name": "mine", "why": "A test.", "extends": bug}))
+    for words in (("run", bug), ("mutants", "run", bug, "--campaigns", 1),
+                  ("campaign", bug, tmp_path / "mine.json", "--seeds", 1)):
+        assert run(*words, "--out", tmp_path / words[0]).returncode == 0

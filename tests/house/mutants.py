@@ -9,7 +9,7 @@ FOLDER = "faults/mutants"
 CHECKERS = "faults/mutants/checker"  # defects of the checkers, tested by tests/checkers
 REQUIRED = ("id", "title", "story", "source", "needs", "trigger", "detectors", "tier",
             "scenario")  # without one, no campaign would look for it
-OPTIONAL = ("budget",)
+OPTIONAL = ("budget", "canary")
 JOINED = ("title", "story", "source", "trigger")  # may go on over several lines
 TIERS = ("smoke", "nightly", "directed", "dialogue", "impossible")
 TAGS = {"four", "five", "dup", "reorder", "async", "slow_disk", "roll", "tiny", "snap", "joint",
@@ -43,6 +43,9 @@ def check_header(where, header, report):
     for tag in text.get("needs", "-").split():
         if tag != "-" and tag not in TAGS:
             report(where, f"needs: unknown tag {tag!r}")
+    if not re.fullmatch(r"\w+ in [\d.]+ of \d+( without( reaches| sometimes)+)?",
+                        text.get("canary", "R7 in 1 of 1")):
+        report(where, "canary is not like `R7 in 0.5 of 10`")
     scenario = text.get("scenario")
     if scenario and not (ROOT / "scenarios/library" / scenario).is_file():
         report(where, f"there is no scenario {scenario}")

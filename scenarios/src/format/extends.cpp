@@ -342,7 +342,12 @@ std::expected<Text, std::string> text_of_file(const std::string& path) {
         return std::unexpected(std::string{"there is no such file"});
     }
     // One byte more than allowed, so that the JSON reader detects that the file is too long.
-    return read_text(path, max_document_bytes + 1);
+    auto read = read_text(path, max_document_bytes + 1);
+    if (std::string canary = read && path.ends_with(".patch") ? canary_of(path, read->text) : "";
+        !canary.empty()) {
+        read->text = std::move(canary);
+    }
+    return read;
 }
 
 std::string path_beside(const std::string& from, const std::string& written) {

@@ -1,6 +1,7 @@
 // Searches the folders of the library.
 #include "scenarios/src/format/library.h"
 
+#include "files/escape.h"
 #include "files/file_kind.h"
 #include "files/folder_walk.h"
 #include "files/installation.h"
@@ -11,6 +12,8 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <map>
+#include <sstream>
 
 namespace brokersim {
 namespace {
@@ -84,6 +87,27 @@ std::string shared_path(const std::string& path) {
     return uses_shared() ? shared_files() + "/" + path : path;
 }
 
+/// Adds the patches that are canaries, if the library's canaries lie below one of `roots`.
+void add_canaries(const std::vector<std::string>& roots, std::optional<std::string_view> name,
+                  std::vector<std::string>& paths) {
+    std::error_code error;
+    fs::path const canaries = fs::canonical(library_folder() + "/canaries", error);
+    if (error || !own_system_name().empty() ||
+        std::ranges::none_of(roots, [&](const std::string& root) {
+            fs::path const below = canaries.lexically_relative(fs::canonical(root, error));
+            return !below.empty() && *below.begin() != "..";
+        })) {
+        return;
+    }
+    for (const fs::path& path : fs::directory_iterator{shared_path("faults/mutants"), error}) {
+        if (path.extension() == ".patch" && (!name || path.stem().native() == *name) &&
+            !canary_of(path, read_text(path).value_or(Text{}).text).empty()) {
+            paths.push_back(path);
+        }
+    }
+    std::ranges::sort(paths);
+}
+
 /// Its scenarios run only by name: they need optional modules, and some of them fail.
 std::string systems_folder() {
     return shared_path("scenarios/systems");
@@ -125,6 +149,46 @@ std::string schema_path() {
     return shared_path("scenarios/scenario.v1.schema.json");
 }
 
+std::string canary_of(const std::string& path, std::string_view patch) {
+    std::map<std::string, std::string> header;
+    std::istringstream lines{std::string{patch}};
+    for (std::string mark, key, value;
+         lines >> mark >> key && mark == "#" && std::getline(lines, value);) {
+        header[key] += value;
+    }
+    std::string property;
+    std::string share;
+    std::string seeds;
+    std::string word;
+    std::istringstream canary{header["canary:"]};
+    if (!(canary >> property >> word >> share >> word >> seeds)) {
+        return "";
+    }
+    std::string removed = R"("holds": null)";
+    for (canary >> word; canary >> word;) {  // after "without"
+        removed += ", " + json_quoted(word) + ": null";
+    }
+    std::istringstream{header["id:"]} >> word;
+    std::string base;
+    std::istringstream{header["scenario:"]} >> base;
+    return fmt::format(R"({{
+  "format": 1,
+  "name": {0},
+  "why": {1},
+  "covers": [{2}],
+  "tags": ["canary", "pr"],
+  "extends": {3},
+  "plant": [{2}],
+  "run": {{"seeds": {{"count": {6}}}}},
+  "expect": {{{7}, "violates": {4}, "in_seeds": {{"at_least": {5}, "of": {6}}}}}
+}}
+)",
+                       json_quoted(fs::path{path}.stem().string()),
+                       json_quoted("Canary:" + header["title:"]), json_quoted(word),
+                       json_quoted("../../scenarios/library/" + base), json_quoted(property), share,
+                       seeds, removed);
+}
+
 std::vector<std::string> list_scenarios(const std::vector<std::string>& roots) {
     return scenarios_below(roots, std::nullopt, UnreadableFolder::refuse);
 }
@@ -139,6 +203,7 @@ FoundScenarios find_scenario(const std::string& name_or_path,
     }
     if (fs::is_directory(name_or_path, ignored)) {
         found.paths = list_scenarios({name_or_path});
+        add_canaries({name_or_path}, std::nullopt, found.paths);
         if (found.paths.empty()) {
             found.error = fmt::format("no scenario file in {}", name_or_path);
         }
@@ -152,6 +217,7 @@ FoundScenarios find_scenario(const std::string& name_or_path,
         return found;
     }
     found.paths = scenarios_below(roots, name_or_path);
+    add_canaries(roots, name_or_path, found.paths);
     if (found.paths.empty()) {
         found.paths = scenarios_below({systems_folder()}, name_or_path);
     }
@@ -172,7 +238,9 @@ FoundScenarios find_scenario(const std::string& name_or_path,
     std::vector<std::string> names;
     std::vector<std::string> searched = roots;
     searched.push_back(systems_folder());
-    for (const std::string& path : scenarios_below(searched, std::nullopt)) {
+    std::vector<std::string> all = scenarios_below(searched, std::nullopt);
+    add_canaries(roots, std::nullopt, all);
+    for (const std::string& path : all) {
         names.push_back(fs::path{path}.stem().string());
     }
     std::vector<Candidate> candidates;

@@ -26,6 +26,12 @@ std::string own_folder();
 /// Path of the schema for editors.
 std::string schema_path();
 
+/// The scenario that the header of a planted bug's patch describes, as JSON; empty if it has none.
+/// With the lines "# scenario: BASE" and "# canary: PROPERTY in SHARE of SEEDS", the patch counts
+/// as a file of the library's folder `canaries`. "without KEY.." after SEEDS removes inherited keys
+/// of `expect`.
+std::string canary_of(const std::string& path, std::string_view patch);
+
 /// paths: sorted. error: why no file was found, with a suggestion if a name is similar.
 struct FoundScenarios {
     std::vector<std::string> paths;
@@ -39,7 +45,7 @@ struct FoundScenarios {
 FoundScenarios find_scenario(const std::string& name_or_path,
                              const std::vector<std::string>& roots);
 
-/// Lists every scenario file in the folders and their subfolders, sorted by path. Throws
+/// Lists every JSON file of a scenario in the folders and their subfolders, sorted by path. Throws
 /// std::system_error if one cannot be listed, and so does find_scenario() for a folder.
 std::vector<std::string> list_scenarios(const std::vector<std::string>& roots);
 
