@@ -342,11 +342,12 @@ def test_weights(tmp_path):
         return {line.split()[0]: line.partition("by weight ")[2] for line in plan.splitlines()}
 
     library = weights("scenarios/library/swarm")
-    assert (library["focus-swarm"], library["quick-swarm"], library["rot-swarm"]) == \
+    assert (library["focus-swarm"], library["quick-swarm"], library["file-error-swarm"]) == \
         ("300", "8", "")
-    assert weights("rot-swarm", "quick-swarm")["rot-swarm"] == "8", "a named one is searched"
+    assert weights("file-error-swarm", "quick-swarm")["file-error-swarm"] == "8", \
+        "a named one is searched"
     (tmp_path / "own.json").write_text(json.dumps(
-        {"format": 1, "name": "own", "why": "A test.", "extends": "rot-swarm"}))
+        {"format": 1, "name": "own", "why": "A test.", "extends": "file-error-swarm"}))
     assert weights(tmp_path, "quick-swarm")["own"] == "8", "a weight is not inherited"
 
 

@@ -103,7 +103,8 @@ TEST_CASE("variation: `settings` draws a few values anew", "[scenarios]") {
 }
 
 TEST_CASE("variation: any steps keep the script, the kinds and the fault phase", "[scenarios]") {
-    Scenario const scenario = parse_scenario(swarms + "recovery-swarm.json").scenario.value();
+    Scenario const scenario =
+        parse_scenario(swarms + "../../regressions/recovery-swarm.json").scenario.value();
     broker::Random random{1, "test"};
     for (std::uint64_t seed = 0; seed < 200; ++seed) {
         Variation variation(1 + random.below(variation_steps_max));
