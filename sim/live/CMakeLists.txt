@@ -4,14 +4,11 @@ if(NOT RDKAFKA_INCLUDE_DIR OR NOT RDKAFKA_LIBRARY)
     return()
 endif()
 brokersim_library(brokersim_live brokersim::live NOT_IN_RUNS
-    SOURCES broker_commands.cpp broker_process.cpp broker_socket.cpp cluster_fit.cpp
-            coordinator_watch.cpp earlier_rounds.cpp failover.cpp final_read.cpp foreign_brokers.cpp
-            foreign_topics.cpp group_requests.cpp host_name.cpp host_references.cpp kafka.cpp
-            leader_watch.cpp live_clients.cpp live_cluster.cpp live_command.cpp live_group_admin.cpp
-            live_groups.cpp live_loop.cpp live_machines.cpp live_members.cpp live_processes.cpp
-            live_run.cpp live_text.cpp live_topics.cpp local_brokers.cpp member_link.cpp
+    SOURCES broker_commands.cpp broker_socket.cpp cluster_fit.cpp earlier_rounds.cpp failover.cpp
+            final_read.cpp foreign_brokers.cpp foreign_topics.cpp kafka.cpp live_clients.cpp
+            live_cluster.cpp live_command.cpp live_groups.cpp live_hosts.cpp live_members.cpp
+            live_run.cpp live_text.cpp live_world.cpp local_brokers.cpp member_link.cpp
             member_log.cpp member_program.cpp observations.cpp playable.cpp probe_gaps.cpp
-            proxies.cpp resend_bounds.cpp settling.cpp shell_command.cpp stretch.cpp
-            topic_metadata.cpp vanish_watch.cpp
+            proxies.cpp resend_bounds.cpp shell_command.cpp stretch.cpp
     LINK brokersim::runner brokersim::run brokersim::check brokersim::pages broker::daemon
          ${RDKAFKA_LIBRARY})

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "faults/fault.h"
+#include "sim/live/broker_socket.h"
 #include "sim/live/shell_command.h"
 
 #include <cstdint>
@@ -13,27 +14,23 @@
 
 namespace brokersim {
 
-/// A broker's id and address, from the cluster's metadata.
-struct BrokerAddress {
-    std::int32_t id = 0;
-    std::string host;
-    int port = 0;
-};
-
 /// Maps each action ("kill", "stop", "start", "pause", "resume") to its command, in which {node},
 /// {host} and {port} stand for the broker.
 using BrokerCommands = std::map<std::string, std::string, std::less<>>;
 
-/// Parses the values of `--on`. Throws LiveError if one is not ACTION=COMMAND.
+/// Parses the values of `--on`. Throws CommandError if one is not ACTION=COMMAND.
 BrokerCommands parse_commands(const std::vector<std::string>& texts);
+/// Whether the text is an IP address or a DNS name. Like resolvers, it accepts underscores, which
+/// occur in container names. No accepted text looks like an option or has a meaning for a shell.
+bool is_host(const std::string& text);
 /// Fills in a command for the shell. The host is passed in an environment variable. Node and port
 /// are inserted as digits, so they can be part of a variable's name or of an arithmetic expression.
 ShellScript script_for(const std::string& pattern, const BrokerAddress& broker);
 /// Fills in a command for display only, with the host inserted literally.
 std::string command_for(const std::string& pattern, const BrokerAddress& broker);
 
-/// Lists the commands that the plan may run, a line for each action and broker. Throws LiveError if
-/// the plan needs an action that has no command.
+/// Lists the commands that the plan may run, a line for each action and broker. Throws CommandError
+/// if the plan needs an action that has no command.
 std::string commands_text(const std::vector<Element>& plan, const BrokerCommands& commands,
                           const std::vector<BrokerAddress>& brokers);
 

@@ -1,7 +1,11 @@
 // A blocking stream of Asio, with a deadline for each use.
 #include "sim/live/broker_socket.h"
 
+#include <fmt/format.h>
+
+#include <algorithm>
 #include <array>
+#include <ranges>
 #include <string>
 
 namespace brokersim {
@@ -11,6 +15,22 @@ namespace {
 constexpr std::array<unsigned char, 14> api_versions{0, 0, 0, 10, 0, 18, 0, 0, 0, 0, 0, 1, 0, 0};
 
 }  // namespace
+
+std::string BrokerAddress::text() const {
+    return host.contains(':') && host[0] != '[' ? fmt::format("[{}]:{}", host, port)
+                                                : fmt::format("{}:{}", host, port);
+}
+
+std::string addresses_of(std::span<const BrokerAddress> brokers) {
+    return fmt::to_string(fmt::join(std::views::transform(brokers, &BrokerAddress::text), ","));
+}
+
+std::optional<std::uint32_t> host_of(std::span<const BrokerAddress> brokers, std::int32_t id) {
+    auto const found = std::ranges::find(brokers, id, &BrokerAddress::id);
+    return found == brokers.end()
+               ? std::nullopt
+               : std::optional{static_cast<std::uint32_t>(found - brokers.begin())};
+}
 
 BrokerSocket::BrokerSocket(const BrokerAddress& broker, std::chrono::milliseconds timeout)
     : timeout_{timeout} {
@@ -25,7 +45,7 @@ bool BrokerSocket::send(broker::ByteSpan bytes) const {
     return stream_.write(reinterpret_cast<const char*>(bytes.data()), std::ssize(bytes)).good();
 }
 
-bool BrokerSocket::ask() const {
+bool BrokerSocket::greet() const {
     return send(std::as_bytes(std::span{api_versions}));
 }
 

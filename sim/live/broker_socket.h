@@ -3,11 +3,30 @@
 #pragma once
 
 #include "broker_core/posix/stream.h"
-#include "sim/live/broker_commands.h"
+#include "broker_core/protocol/frame.h"
+
+#include <optional>
+#include <span>
+#include <string>
 
 namespace brokersim {
 
-/// The constructor, answers() and exchange() may block until the timeout.
+/// A broker's id and address, from the cluster's metadata.
+struct BrokerAddress {
+    std::int32_t id = 0;
+    std::string host;
+    int port = 0;
+
+    /// HOST:PORT, as librdkafka reads it.
+    [[nodiscard]] std::string text() const;
+};
+
+/// The texts of all, separated by commas.
+std::string addresses_of(std::span<const BrokerAddress> brokers);
+/// The index of the broker with this id.
+std::optional<std::uint32_t> host_of(std::span<const BrokerAddress> brokers, std::int32_t id);
+
+/// The constructor, answers() and ask() may block until the timeout.
 class BrokerSocket {
 public:
     explicit BrokerSocket(const BrokerAddress& broker,
@@ -17,19 +36,36 @@ public:
     /// Whether the broker answers ApiVersions. Connecting is not enough: a port forwarder accepts
     /// connections even if the broker is down.
     [[nodiscard]] bool answers() const;
-    /// answers() in two steps: ask() returns whether the request was sent, and has_answer() polls
+    /// answers() in two steps: greet() returns whether the request was sent, and has_answer() polls
     /// without blocking.
-    bool ask() const;
+    bool greet() const;
     [[nodiscard]] bool has_answer() const;
-    /// Sends a request frame. Returns the response without its length; empty if none came in time.
-    [[nodiscard]] broker::Bytes exchange(broker::ByteSpan request) const;
+
+    /// Whether the header of a response ends with an empty list of tagged fields.
+    enum class Header : std::uint8_t { plain, with_tags };
+    /// Returns an error if no valid response comes in time. The response is valid until the next
+    /// call, and as long as this object.
+    template <class Response, class Request>
+    auto ask(const Request& request, std::int16_t version, Header header = Header::plain) {
+        broker::Bytes bytes;
+        broker::protocol::append_request(
+            bytes, {.api_version = version, .client_id = "brokersim-admin"}, request);
+        response_ = exchange(bytes);
+        auto const frame = broker::protocol::decode_response_frame(response_);
+        broker::ByteSpan const body = frame ? frame->body : broker::ByteSpan{};
+        return broker::protocol::decode<Response>(
+            body.subspan(header == Header::with_tags && !body.empty() ? 1 : 0), version);
+    }
 
 private:
+    /// Sends a request frame. Returns the response without its length; empty if none came in time.
+    [[nodiscard]] broker::Bytes exchange(broker::ByteSpan request) const;
     bool send(broker::ByteSpan bytes) const;
 
     std::chrono::milliseconds timeout_;
     mutable broker::posix::tcp::iostream stream_;
     bool is_connected_ = false;
+    broker::Bytes response_;
 };
 
 }  // namespace brokersim

@@ -26,7 +26,7 @@ public:
     Brokers& operator=(const Brokers&) = delete;
     virtual ~Brokers() = default;
 
-    // Each of these throws LiveError if the action fails.
+    // Each of these throws CommandError if the action fails.
     virtual void start(std::uint32_t broker) = 0;
     /// SIGTERM.
     virtual void stop(std::uint32_t broker) = 0;
@@ -39,7 +39,7 @@ public:
     virtual void install(std::uint32_t /*broker*/, BrokerVersion /*version*/) {}
 
     /// Sets a callback that the functions above call in a loop while they wait for a command. It
-    /// must sleep briefly itself, and may throw LiveError. If it is empty, they only wait.
+    /// must sleep briefly itself, and may throw CommandError. If it is empty, they only wait.
     virtual void during_commands(std::function<void()> /*work*/) {}
 
     /// The state of the broker's most recently started process.

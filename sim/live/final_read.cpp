@@ -1,7 +1,7 @@
 // Asks for the start and end offsets of each partition, then reads at least up to the end.
 #include "sim/live/final_read.h"
 
-#include "sim/live/is_ready.h"
+#include "sim/live/background.h"
 #include "sim/live/live_clients.h"
 #include "sim/live/proxies.h"
 

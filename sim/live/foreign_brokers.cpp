@@ -2,11 +2,10 @@
 #include "sim/live/foreign_brokers.h"
 
 #include "files/escape.h"
+#include "sim/live/background.h"
 #include "sim/live/broker_socket.h"
-#include "sim/live/host_name.h"
-#include "sim/live/is_ready.h"
 #include "sim/live/kafka.h"
-#include "sim/live/live_error.h"
+#include "sim/process/exit_code.h"
 #include "sim/selection/scenarios.h"
 
 #include <fmt/core.h>
@@ -50,17 +49,15 @@ std::string why_silent(const std::string& trouble) {
 /// commands and the programs that the commands start.
 void check_address(const BrokerAddress& broker) {
     if (!is_host(broker.host)) {
-        throw LiveError{
-            ExitCode::environment,
-            fmt::format(
-                "the cluster advertises broker {} at '{}', which is no DNS name or IP address",
-                broker.id, visible(broker.host))};
+        fail_with(ExitCode::environment,
+                  "the cluster advertises broker {} at '{}', which is no DNS name or IP address",
+                  broker.id, visible(broker.host));
     }
     if (broker.id < 0 || !std::in_range<std::uint16_t>(broker.port)) {
-        throw LiveError{ExitCode::environment,
-                        fmt::format("the cluster advertises broker {} at port {}; ids begin at 0, "
-                                    "and ports range from 0 to 65535",
-                                    broker.id, broker.port)};
+        fail_with(ExitCode::environment,
+                  "the cluster advertises broker {} at port {}; ids begin at 0, "
+                  "and ports range from 0 to 65535",
+                  broker.id, broker.port);
     }
 }
 
@@ -85,7 +82,7 @@ std::unique_ptr<BrokerSocket> ask_paused(const BrokerAddress& broker) {
     // handled the signal.
     std::this_thread::sleep_for(std::chrono::milliseconds{200});
     auto socket = std::make_unique<BrokerSocket>(broker);
-    socket->ask();
+    socket->greet();
     return socket;
 }
 
@@ -97,25 +94,18 @@ std::vector<BrokerAddress> brokers_of(const std::string& cluster, const std::str
     KafkaClient const client =
         connect_kafka(RD_KAFKA_PRODUCER, cluster, "brokersim-look", {}, &trouble);
     // Name one topic, which need not exist: otherwise librdkafka would ask for all topics.
-    KafkaTopic const handle{rd_kafka_topic_new(
-        client.get(), topic.empty() ? "brokersim-look" : topic.c_str(), nullptr)};
-    const struct rd_kafka_metadata* answer = nullptr;
-    rd_kafka_resp_err_t const error =
-        rd_kafka_metadata(client.get(), 0, handle.get(), &answer, timeout_ms);
+    KafkaMetadata const answer =
+        ask_metadata(client.get(), topic.empty() ? "brokersim-look" : topic, timeout_ms);
     rd_kafka_poll(client.get(), 0);
-    if (error != RD_KAFKA_RESP_ERR_NO_ERROR) {
-        throw LiveError{ExitCode::environment, fmt::format("no Kafka broker answers at {}: {}",
-                                                           cluster, why_silent(trouble.text))};
+    if (!answer) {
+        fail_with(ExitCode::environment, "no Kafka broker answers at {}: {}", cluster,
+                  why_silent(trouble.text));
     }
     std::vector<BrokerAddress> brokers;
-    for (int i = 0; i < answer->broker_cnt; ++i) {
-        const rd_kafka_metadata_broker& one = answer->brokers[i];
-        brokers.push_back(BrokerAddress{one.id, one.host, one.port});
+    for (const auto& one : listed((*answer)->brokers, (*answer)->broker_cnt)) {
+        check_address(brokers.emplace_back(BrokerAddress{one.id, one.host, one.port}));
     }
-    rd_kafka_metadata_destroy(answer);
-    std::ranges::for_each(brokers, check_address);
-    std::sort(brokers.begin(), brokers.end(),
-              [](const BrokerAddress& a, const BrokerAddress& b) { return a.id < b.id; });
+    std::ranges::sort(brokers, {}, &BrokerAddress::id);
     return brokers;
 }
 
@@ -144,16 +134,16 @@ void ForeignBrokers::act(std::string_view action, std::uint32_t broker,
                          const std::function<void()>& done) {
     auto const found = commands_.find(action);
     if (found == commands_.end()) {
-        throw LiveError{ExitCode::usage,
-                        fmt::format("a fault has to {0} broker {1}, and no --on {0}=COMMAND says "
-                                    "how",
-                                    action, brokers_[broker].id)};
+        fail_with(ExitCode::usage,
+                  "a fault has to {0} broker {1}, and no --on {0}=COMMAND says "
+                  "how",
+                  action, brokers_[broker].id);
     }
     trace_.line([&] { return fmt::format("n{} {} command begins", broker + 1, action); });
     ShellCommand shell{script_for(found->second, brokers_[broker])};
     try {
         wait_for(shell);
-    } catch (const LiveError&) {
+    } catch (const CommandError&) {
         if (shell.exit_code_within(std::chrono::seconds{5}) == 0) {
             done();
         }
@@ -162,9 +152,8 @@ void ForeignBrokers::act(std::string_view action, std::uint32_t broker,
     std::optional<int> const code = shell.exit_code();
     if (code != 0) {
         std::string const how = code ? fmt::format("exit code {}", *code) : "no end in time";
-        throw LiveError{ExitCode::environment,
-                        fmt::format("{} of `{}`: {}", how,
-                                    command_for(found->second, brokers_[broker]), shell.output())};
+        fail_with(ExitCode::environment, "{} of `{}`: {}", how,
+                  command_for(found->second, brokers_[broker]), shell.output());
     }
     done();
 }
@@ -186,10 +175,10 @@ void ForeignBrokers::end(std::string_view action, std::uint32_t broker) {
     act(action, broker, [&] { retire(std::exchange(state, State{.life = State::Life::down})); });
     if (work_during([&] { return survives(*socket.get()); })) {
         state.life = State::Life::doubtful;
-        throw LiveError{ExitCode::environment,
-                        fmt::format("broker {} still answers after its {} command, which must "
-                                    "return only when it has ended",
-                                    brokers_[broker].id, action)};
+        fail_with(ExitCode::environment,
+                  "broker {} still answers after its {} command, which must "
+                  "return only when it has ended",
+                  brokers_[broker].id, action);
     }
 }
 
@@ -233,10 +222,10 @@ void ForeignBrokers::await_resumed(std::uint32_t broker) const {
     auto const until = std::chrono::steady_clock::now() + timeout;
     while (work_during(is_frozen)) {
         if (std::chrono::steady_clock::now() > until) {
-            throw LiveError{ExitCode::environment,
-                            fmt::format("broker {} does not answer {} s after its resume command; "
-                                        "--recovery-wait allows more time",
-                                        brokers_[broker].id, timeout.count())};
+            fail_with(ExitCode::environment,
+                      "broker {} does not answer {} s after its resume command; "
+                      "--recovery-wait allows more time",
+                      brokers_[broker].id, timeout.count());
         }
     }
 }
@@ -247,9 +236,8 @@ void ForeignBrokers::resume(std::uint32_t broker) {
         bool const has_run = is_ready(state.probe) && state.probe.get()->has_answer();
         act("resume", broker, [&state] { state.is_paused = false; });
         if (has_run) {
-            throw LiveError{ExitCode::environment,
-                            fmt::format("broker {} still answered after its pause command",
-                                        brokers_[broker].id)};
+            fail_with(ExitCode::environment, "broker {} still answered after its pause command",
+                      brokers_[broker].id);
         }
         if (state.life == State::Life::serves) {
             state.may_be_paused = true;

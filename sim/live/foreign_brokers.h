@@ -17,7 +17,7 @@
 
 namespace brokersim {
 
-/// The brokers in the cluster's metadata, sorted by id. Throws LiveError if no Kafka broker
+/// The brokers in the cluster's metadata, sorted by id. Throws CommandError if no Kafka broker
 /// answers, or if a broker has an invalid id or address. topic: the value of --topic; may be empty.
 std::vector<BrokerAddress> brokers_of(const std::string& cluster, const std::string& topic);
 
@@ -63,7 +63,7 @@ private:
         std::future<std::unique_ptr<BrokerSocket>> probe;
     };
 
-    /// Runs the command for an action, and calls `done` if that succeeds. Throws LiveError if it
+    /// Runs the command for an action, and calls `done` if that succeeds. Throws CommandError if it
     /// fails, or if the round is interrupted meanwhile.
     void act(std::string_view action, std::uint32_t broker, const std::function<void()>& done);
     /// Runs the work_ callback until the command has ended or timed out.
@@ -71,7 +71,7 @@ private:
     /// Evaluates `question` in another thread, runs the work_ callback meanwhile, and returns the
     /// result.
     [[nodiscard]] bool work_during(const std::function<bool()>& question) const;
-    /// Throws LiveError if the broker keeps accepting connections without answering.
+    /// Throws CommandError if the broker keeps accepting connections without answering.
     void await_resumed(std::uint32_t broker) const;
     void end(std::string_view action, std::uint32_t broker);
     /// Keeps a replaced state until its futures are ready, since destroying one would block on its

@@ -2,7 +2,7 @@
 #include "sim/live/foreign_topics.h"
 
 #include "sim/live/kafka.h"
-#include "sim/live/live_error.h"
+#include "sim/process/exit_code.h"
 
 #include <fmt/core.h>
 
@@ -29,12 +29,12 @@ std::unique_ptr<rd_kafka_event_t, EventClose> answer_of(rd_kafka_queue_t* queue)
     std::unique_ptr<rd_kafka_event_t, EventClose> event{
         rd_kafka_queue_poll(queue, timeout_ms + 5'000)};
     if (event == nullptr) {
-        throw LiveError{ExitCode::environment,
-                        "the cluster did not create or delete topics in time; --topic names one "
-                        "that exists"};
+        fail_with(ExitCode::environment,
+                  "the cluster did not create or delete topics in time; --topic names one "
+                  "that exists");
     }
     if (rd_kafka_event_error(event.get()) != RD_KAFKA_RESP_ERR_NO_ERROR) {
-        throw LiveError{ExitCode::environment, rd_kafka_event_error_string(event.get())};
+        fail_with(ExitCode::environment, "{}", rd_kafka_event_error_string(event.get()));
     }
     return event;
 }
@@ -45,10 +45,9 @@ void check(const rd_kafka_topic_result_t* const* results, std::size_t count, con
         rd_kafka_resp_err_t const error = rd_kafka_topic_result_error(results[i]);
         if (error != RD_KAFKA_RESP_ERR_NO_ERROR && error != harmless) {
             const char* const why = rd_kafka_topic_result_error_string(results[i]);
-            throw LiveError{
-                ExitCode::environment,
-                fmt::format("topic {} cannot be {}: {}", rd_kafka_topic_result_name(results[i]),
-                            what, why == nullptr ? "no reason given" : why)};
+            fail_with(ExitCode::environment, "topic {} cannot be {}: {}",
+                      rd_kafka_topic_result_name(results[i]), what,
+                      why == nullptr ? "no reason given" : why);
         }
     }
 }
@@ -70,28 +69,22 @@ rd_kafka_resp_err_t await_leader(const Request& request) {
 }
 
 int count_partitions(rd_kafka_t* client, const std::string& topic) {
-    KafkaTopic const handle{rd_kafka_topic_new(client, topic.c_str(), nullptr)};
     int partitions = 0;
     rd_kafka_resp_err_t const error = await_leader([&] {
-        const struct rd_kafka_metadata* answer = nullptr;
-        rd_kafka_resp_err_t code = rd_kafka_metadata(client, 0, handle.get(), &answer, timeout_ms);
-        if (answer != nullptr) {
-            if (answer->topic_cnt == 1) {
-                code = answer->topics[0].err;
-                partitions = answer->topics[0].partition_cnt;
-            }
-            rd_kafka_metadata_destroy(answer);
+        KafkaMetadata const answer = ask_metadata(client, topic, timeout_ms);
+        if (!answer || (*answer)->topic_cnt != 1) {
+            return answer.error_or(RD_KAFKA_RESP_ERR_NO_ERROR);
         }
-        return code;
+        partitions = (*answer)->topics->partition_cnt;
+        return (*answer)->topics->err;
     });
     if (error != RD_KAFKA_RESP_ERR_NO_ERROR && error != RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART &&
         error != RD_KAFKA_RESP_ERR_TOPIC_EXCEPTION) {
-        throw LiveError{ExitCode::environment,
-                        fmt::format("the cluster does not describe topic {}: {}", topic,
-                                    rd_kafka_err2str(error))};
+        fail_with(ExitCode::environment, "the cluster does not describe topic {}: {}", topic,
+                  rd_kafka_err2str(error));
     }
     if (partitions == 0) {
-        throw LiveError{ExitCode::usage, fmt::format("the cluster has no topic {}", topic)};
+        fail_with(ExitCode::usage, "the cluster has no topic {}", topic);
     }
     return partitions;
 }
@@ -108,10 +101,8 @@ std::optional<std::int64_t> first_record(const std::string& cluster, const std::
     rd_kafka_consume_stop(handle.get(), partition);
     if (message == nullptr || (message->err != RD_KAFKA_RESP_ERR_NO_ERROR &&
                                message->err != RD_KAFKA_RESP_ERR__PARTITION_EOF)) {
-        throw LiveError{
-            ExitCode::environment,
-            fmt::format("{}/{} cannot be read: {}", topic, partition,
-                        message == nullptr ? "no answer in time" : rd_kafka_err2str(message->err))};
+        fail_with(ExitCode::environment, "{}/{} cannot be read: {}", topic, partition,
+                  message == nullptr ? "no answer in time" : rd_kafka_err2str(message->err));
     }
     return message->err == RD_KAFKA_RESP_ERR_NO_ERROR ? std::optional{message->offset}
                                                       : std::nullopt;
@@ -166,7 +157,7 @@ void create_topics(const std::string& cluster, const std::vector<broker::TopicCo
             topic.name.c_str(), static_cast<int>(topic.partitions),
             static_cast<int>(topic.replication_factor), why.data(), why.size()));
         if (wanted.back() == nullptr) {
-            throw LiveError{ExitCode::usage, why.data()};
+            fail_with(ExitCode::usage, "{}", why.data());
         }
         for (const auto& [name, value] : kafka_settings(topic, segment_bytes)) {
             rd_kafka_NewTopic_set_config(wanted.back().get(), name.c_str(),
@@ -210,17 +201,16 @@ std::vector<std::int64_t> ends_of_empty(const std::string& cluster, const std::s
             return log.error;
         });
         if (error != RD_KAFKA_RESP_ERR_NO_ERROR) {
-            throw LiveError{ExitCode::environment,
-                            fmt::format("{}/{} has no leader that names its offsets: {}", topic,
-                                        partition, rd_kafka_err2str(error))};
+            fail_with(ExitCode::environment, "{}/{} has no leader that names its offsets: {}",
+                      topic, partition, rd_kafka_err2str(error));
         }
         std::optional<std::int64_t> const record =
             log.end > log.start ? first_record(cluster, topic, partition, log.start) : std::nullopt;
         if (record) {
-            throw LiveError{ExitCode::usage,
-                            fmt::format("topic {} is not empty: {}/{} holds a record at offset {}; "
-                                        "nothing was written to it",
-                                        topic, topic, partition, *record)};
+            fail_with(ExitCode::usage,
+                      "topic {} is not empty: {}/{} holds a record at offset {}; "
+                      "nothing was written to it",
+                      topic, topic, partition, *record);
         }
         ends.push_back(log.end);
     }

@@ -2,7 +2,7 @@
 #include "sim/live/kafka.h"
 
 #include "broker_core/protocol/frame.h"
-#include "sim/live/live_error.h"
+#include "sim/process/exit_code.h"
 
 #include <fmt/core.h>
 
@@ -98,7 +98,7 @@ KafkaClient connect_kafka(rd_kafka_type_t type, const std::string& brokers, cons
         if (rd_kafka_conf_set(conf, key, value.c_str(), why.data(), why.size()) !=
             RD_KAFKA_CONF_OK) {
             rd_kafka_conf_destroy(conf);
-            throw LiveError{ExitCode::unsupported, fmt::format("librdkafka: {}", why.data())};
+            fail_with(ExitCode::unsupported, "librdkafka: {}", why.data());
         }
     }
     rd_kafka_conf_set_log_cb(conf, stay_silent);
@@ -115,7 +115,7 @@ KafkaClient connect_kafka(rd_kafka_type_t type, const std::string& brokers, cons
     KafkaClient client{rd_kafka_new(type, conf, why.data(), why.size())};
     if (client == nullptr) {
         rd_kafka_conf_destroy(conf);
-        throw LiveError{ExitCode::unsupported, fmt::format("librdkafka: {}", why.data())};
+        fail_with(ExitCode::unsupported, "librdkafka: {}", why.data());
     }
     return client;
 }
@@ -153,13 +153,14 @@ LogEnds ask_ends(rd_kafka_t* client, const std::string& topic, std::int32_t part
     return ends;
 }
 
-void refresh_leaders(rd_kafka_t* client, const std::string& topic, int timeout_ms) {
-    KafkaTopic const handle{rd_kafka_topic_new(client, topic.c_str(), nullptr)};
-    const struct rd_kafka_metadata* answer = nullptr;
-    if (rd_kafka_metadata(client, 0, handle.get(), &answer, timeout_ms) ==
-        RD_KAFKA_RESP_ERR_NO_ERROR) {
-        rd_kafka_metadata_destroy(answer);
-    }
+KafkaMetadata ask_metadata(rd_kafka_t* client, const std::string& topic, int timeout_ms) {
+    KafkaTopic const handle{topic.empty() ? nullptr
+                                          : rd_kafka_topic_new(client, topic.c_str(), nullptr)};
+    const rd_kafka_metadata_t* answer = nullptr;
+    rd_kafka_resp_err_t const error =
+        rd_kafka_metadata(client, 0, handle.get(), &answer, timeout_ms);
+    return error == RD_KAFKA_RESP_ERR_NO_ERROR ? KafkaMetadata{std::in_place, answer}
+                                               : std::unexpected{error};
 }
 
 std::string milliseconds(std::int64_t nanoseconds) {

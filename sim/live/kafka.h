@@ -5,8 +5,10 @@
 #include "sim/live/resend_bounds.h"
 
 #include <cstdint>
+#include <expected>
 #include <librdkafka/rdkafka.h>
 #include <memory>
+#include <span>
 #include <string>
 #include <utility>
 #include <vector>
@@ -18,12 +20,21 @@ struct KafkaClose {
     void operator()(rd_kafka_topic_t* topic) const { rd_kafka_topic_destroy(topic); }
     void operator()(rd_kafka_queue_t* queue) const { rd_kafka_queue_destroy(queue); }
     void operator()(rd_kafka_message_t* message) const { rd_kafka_message_destroy(message); }
+    void operator()(const rd_kafka_metadata_t* answer) const { rd_kafka_metadata_destroy(answer); }
 };
 /// Destroying a client drops the messages that it still holds.
 using KafkaClient = std::unique_ptr<rd_kafka_t, KafkaClose>;
 using KafkaTopic = std::unique_ptr<rd_kafka_topic_t, KafkaClose>;
 using KafkaQueue = std::unique_ptr<rd_kafka_queue_t, KafkaClose>;
 using KafkaMessage = std::unique_ptr<rd_kafka_message_t, KafkaClose>;
+using KafkaMetadata =
+    std::expected<std::unique_ptr<const rd_kafka_metadata_t, KafkaClose>, rd_kafka_resp_err_t>;
+
+/// The items of a list of librdkafka.
+template <class T>
+std::span<const T> listed(const T* first, int count) {
+    return {first, static_cast<std::size_t>(count)};
+}
 
 using KafkaSettings = std::vector<std::pair<const char*, std::string>>;
 
@@ -49,7 +60,7 @@ public:
     }
 };
 
-/// brokers: HOST:PORT, separated by commas. name: its client id. Throws LiveError if librdkafka
+/// brokers: HOST:PORT, separated by commas. name: its client id. Throws CommandError if librdkafka
 /// does not accept a setting.
 KafkaClient connect_kafka(rd_kafka_type_t type, const std::string& brokers, const std::string& name,
                           const KafkaSettings& settings, KafkaReports* reports = nullptr);
@@ -68,9 +79,9 @@ struct LogEnds {
 LogEnds ask_ends(rd_kafka_t* client, const std::string& topic, std::int32_t partition,
                  int timeout_ms);
 
-/// Fetches the metadata of a topic. librdkafka does not do that by itself when ask_ends() has asked
-/// a former leader. Blocks for at most `timeout_ms`.
-void refresh_leaders(rd_kafka_t* client, const std::string& topic, int timeout_ms);
+/// Fetches the metadata of a topic; if `topic` is empty, of those that have a handle. Blocks for at
+/// most `timeout_ms`.
+KafkaMetadata ask_metadata(rd_kafka_t* client, const std::string& topic, int timeout_ms);
 
 /// Formats a duration as whole milliseconds, at least 1, for a setting of librdkafka.
 std::string milliseconds(std::int64_t nanoseconds);

@@ -3,6 +3,7 @@
 
 #include "sim/clients/client_clock.h"
 #include "sim/clients/payload.h"
+#include "sim/live/brokers.h"
 #include "sim/live/proxies.h"
 #include "sim/world/announcements.h"
 #include "sim/world/client_set.h"
@@ -117,12 +118,11 @@ Time wall_clock() {
 
 LiveProducer::LiveProducer(const Setting& setting, std::uint32_t number,
                            const ProducerConfig& config, const Distribution& payload,
-                           const KafkaBrokers& brokers, std::uint32_t client,
-                           Observations& observations)
+                           const LiveStage& stage, std::uint32_t client, Observations& observations)
     : setting_{setting},
       number_{number},
       config_{config},
-      broker_ids_{brokers.ids},
+      brokers_{stage.direct},
       payload_{payload},
       observations_{observations},
       payload_random_{setting.config.seed, "producer.payload", number + 1},
@@ -131,7 +131,7 @@ LiveProducer::LiveProducer(const Setting& setting, std::uint32_t number,
       stored_(open_.size()) {
     config_.idempotent = config_.idempotent && config_.acks == ProducerAcks::all;
     observations_.add_producer(config_);
-    client_ = connect_kafka(RD_KAFKA_PRODUCER, brokers.addresses, name_of_client(client),
+    client_ = connect_kafka(RD_KAFKA_PRODUCER, stage.brokers->addresses(), name_of_client(client),
                             settings_of(config_), this);
     topics_ = topics_of(client_.get(), setting.topics);
 }
@@ -230,10 +230,8 @@ void LiveProducer::delivered(const rd_kafka_message_t& message) {
     }
     ++stored_[name.partition];
     acknowledged_ += config_.acks != ProducerAcks::none ? 1U : 0U;
-    auto const id = std::ranges::find(broker_ids_, rd_kafka_message_broker_id(&message));
-    auto const node = static_cast<std::uint32_t>(id - broker_ids_.begin()) + 1;
     observations_.done(setting_.now_ns(), name, report, message.offset,
-                       id == broker_ids_.end() ? std::nullopt : std::optional{node});
+                       host_of(brokers_, rd_kafka_message_broker_id(&message)));
 }
 
 // -------------------------------------------------------------------------------------------------
@@ -314,25 +312,25 @@ void LiveConsumer::take(const rd_kafka_message_t& message) {
 // -------------------------------------------------------------------------------------------------
 // All clients together
 
-LiveClients::LiveClients(const Setting& setting, const KafkaBrokers& brokers, Proxies* proxies,
+LiveClients::LiveClients(const Setting& setting, const LiveStage& stage,
                          Announcements& announcements, Observations& observations)
-    : setting_{setting}, proxies_{proxies}, announcements_{announcements} {
+    : setting_{setting}, proxies_{stage.proxies.get()}, announcements_{announcements} {
     const RunConfig& config = setting.config;
     std::uint32_t client = 0;
     for (const ProducerConfig& producer : config.producers) {
         producers_.push_back(std::make_unique<LiveProducer>(
-            setting, client, producer, config.payload, brokers, client, observations));
+            setting, client, producer, config.payload, stage, client, observations));
         ++client;
     }
     for (std::uint32_t i = 0; i < config.consumers; ++i) {
-        consumers_.push_back(
-            std::make_unique<LiveConsumer>(setting, brokers.addresses, client++, observations));
+        consumers_.push_back(std::make_unique<LiveConsumer>(setting, stage.brokers->addresses(),
+                                                            client++, observations));
     }
     client += static_cast<std::uint32_t>(config.members.size());
     constexpr std::int64_t settling_bytes = 64;
     producers_.push_back(std::make_unique<LiveProducer>(setting, producers_count(), settling(),
-                                                        Distribution::fixed(settling_bytes),
-                                                        brokers, client, observations));
+                                                        Distribution::fixed(settling_bytes), stage,
+                                                        client, observations));
 }
 
 void LiveClients::work() {

@@ -1,13 +1,14 @@
 // LiveClients: the producers and consumers of a live run, as clients of librdkafka.
 //
 // The scenario determines their number and settings, as in a simulated run. librdkafka uses threads
-// of its own; the code here runs only in the thread of LiveLoop, which calls work().
+// of its own; the code here runs only in the thread of LiveWorld, which calls work().
 #pragma once
 
 #include "sim/clients/setting.h"
 #include "sim/faults/client_control.h"
 #include "sim/kernel/senders.h"
 #include "sim/live/kafka.h"
+#include "sim/live/live_run.h"
 #include "sim/live/observations.h"
 #include "sim/world/outcome.h"
 
@@ -21,19 +22,12 @@
 namespace brokersim {
 
 class Announcements;
-class Proxies;
-
-/// How clients find and name the brokers of a cluster.
-struct KafkaBrokers {
-    std::string addresses;          // HOST:PORT, separated by commas
-    std::vector<std::int32_t> ids;  // the cluster's broker ids of n1, n2, ..
-};
 
 /// One producer, with a backlog of the messages that do not fit into librdkafka's queue yet.
 class LiveProducer final : public KafkaReports {
 public:
     LiveProducer(const Setting& setting, std::uint32_t number, const ProducerConfig& config,
-                 const Distribution& payload, const KafkaBrokers& brokers, std::uint32_t client,
+                 const Distribution& payload, const LiveStage& stage, std::uint32_t client,
                  Observations& observations);
 
     void send(std::uint32_t partition);
@@ -72,7 +66,7 @@ private:
     Setting setting_;
     std::uint32_t number_;  // 0-based
     ProducerConfig config_;
-    std::vector<std::int32_t> broker_ids_;
+    const std::vector<BrokerAddress>& brokers_;
     Distribution payload_;
     Observations& observations_;
     broker::Random payload_random_;
@@ -117,9 +111,8 @@ private:
 
 class LiveClients final : public Senders, public ClientControl {
 public:
-    /// proxies: nullptr if clients reach brokers directly.
-    LiveClients(const Setting& setting, const KafkaBrokers& brokers, Proxies* proxies,
-                Announcements& announcements, Observations& observations);
+    LiveClients(const Setting& setting, const LiveStage& stage, Announcements& announcements,
+                Observations& observations);
 
     void work();
     [[nodiscard]] bool has_unanswered() const;
@@ -160,7 +153,7 @@ public:
 
 private:
     Setting setting_;
-    Proxies* proxies_;
+    Proxies* proxies_;  // nullptr: clients reach the brokers directly
     Announcements& announcements_;
     /// The workload's producers, then the harness's own, which writes after the faults.
     std::vector<std::unique_ptr<LiveProducer>> producers_;

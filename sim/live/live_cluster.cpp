@@ -2,131 +2,232 @@
 #include "sim/live/live_cluster.h"
 
 #include "broker_core/posix/machine_tuning.h"
+#include "broker_core/protocol/reassignments.h"
 #include "sim/faults/fault_engine.h"
-#include "sim/live/live_error.h"
-#include "sim/live/missing.h"
+#include "sim/live/kafka.h"
+#include "sim/process/exit_code.h"
 
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <numeric>
+#include <span>
 #include <utility>
 
 namespace brokersim {
+namespace {
 
+using namespace std::chrono_literals;
 using broker::Probe;
+using Metadata = std::vector<PartitionMetadata>;  // by partition id
 
-LiveCluster::LiveCluster(const Setting& setting, const LiveHosts& hosts,
-                         std::vector<LiveEvent>& events, FaultEngine& faults,
+/// Asks a cluster about the topics of a run, and about no others.
+class MetadataClient {
+public:
+    /// addresses: HOST:PORT, separated by commas.
+    MetadataClient(const broker::Topics& topics, const std::string& addresses)
+        : topics_{topics},
+          // By default, an unresponsive broker would block the connection for a minute.
+          client_{connect_kafka(
+              RD_KAFKA_PRODUCER, addresses, "brokersim-watch",
+              {{"socket.timeout.ms", "2000"}, {"api.version.request.timeout.ms", "2000"}})},
+          handles_{topics_of(client_.get(), topics)} {}
+
+    /// Returns nullopt if no broker answers in time. Blocks.
+    [[nodiscard]] std::optional<Metadata> ask(int timeout_ms) const {
+        KafkaMetadata const answer = ask_metadata(client_.get(), "", timeout_ms);
+        if (!answer) {
+            return std::nullopt;
+        }
+        Metadata found(topics_.partitions().size());
+        for (const auto& topic : listed((*answer)->topics, (*answer)->topic_cnt)) {
+            // Until a Kafka broker hears from its controller, it lists neither brokers nor topics.
+            bool const is_complete =
+                (*answer)->broker_cnt > 0 && (topic.err == RD_KAFKA_RESP_ERR_NO_ERROR ||
+                                              topic.err == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART);
+            for (std::int32_t i = 0; auto const id = topics_.find(topic.topic, i); ++i) {
+                found[id->value()].is_denied = is_complete;
+            }
+            for (const auto& partition : listed(topic.partitions, topic.partition_cnt)) {
+                auto const replicas = listed(partition.replicas, partition.replica_cnt);
+                bool const is_valid = partition.err == RD_KAFKA_RESP_ERR_NO_ERROR ||
+                                      partition.err == RD_KAFKA_RESP_ERR_REPLICA_NOT_AVAILABLE;
+                if (auto const id = topics_.find(topic.topic, partition.id)) {
+                    found[id->value()] =
+                        is_valid ? PartitionMetadata{partition.leader, {std::from_range, replicas}}
+                                 : PartitionMetadata{};
+                }
+            }
+        }
+        return found;
+    }
+
+private:
+    const broker::Topics& topics_;
+    KafkaClient client_;
+    std::vector<KafkaTopic> handles_;  // librdkafka requests only topics that have a handle
+};
+
+}  // namespace
+
+LiveCluster::LiveCluster(const Setting& setting, const LiveStage& stage, const LiveHosts& hosts,
+                         Observations& observations, FaultEngine& faults,
                          std::function<bool()> has_requests)
     : setting_{setting},
+      stage_{stage},
       hosts_{hosts},
-      events_{events},
+      observations_{observations},
       faults_{faults},
       has_requests_{std::move(has_requests)},
-      holders_(setting.topics.partitions().size()),
-      last_leaders_(holders_.size()),
-      vanished_(holders_.size()) {}
+      partitions_(setting.topics.partitions().size()),
+      all_(partitions_.size()) {
+    std::ranges::iota(all_, 0U);
+}
 
-void LiveCluster::look(const VanishWatch& watch) {
-    std::vector<bool> const now = watch.vanished();
-    for (std::uint32_t partition = 0; partition < now.size(); ++partition) {
-        if (now[partition] && !vanished_[partition]) {
-            setting_.trace.line([&] {
-                return setting_.topics.label(broker::PartitionId{partition}) + " has vanished";
-            });
+// ---------------------------------------------------------------------------------------------
+// Watching
+
+void LiveCluster::watch_leaders() {
+    // An unresponsive broker blocks the watch for a whole timeout. So that grows only while the
+    // cluster has never answered in time.
+    auto poll = [client = MetadataClient{setting_.topics, stage_.watch_addresses}, timeout_ms = 500,
+                 has_answered = false](Metadata& latest, const std::stop_token&) mutable {
+        if (std::optional<Metadata> answer = client.ask(timeout_ms)) {
+            latest = std::move(*answer);
+            has_answered = true;
+        } else if (!has_answered) {
+            timeout_ms = std::min(2 * timeout_ms, 2'000);
+        }
+    };
+    metadata_.emplace(Metadata(all_.size()), 40ms, std::move(poll));
+}
+
+std::vector<bool> LiveCluster::denied_by_all(const std::stop_token& stop) const {
+    // The time that a broker has to accept a connection and answer ApiVersions and Metadata.
+    constexpr int timeout_ms = 4'000;
+    std::vector<bool> denied;
+    for (const PartitionMetadata& partition : metadata_->latest()) {
+        denied.push_back(partition.is_denied);
+    }
+    for (const BrokerAddress& broker : stage_.direct) {
+        std::optional<Metadata> answer;
+        try {
+            // librdkafka chooses the broker that it asks, so each one needs a client of its own.
+            if (std::ranges::contains(denied, true) && !stop.stop_requested()) {
+                answer = MetadataClient{setting_.topics, broker.text()}.ask(timeout_ms);
+            }
+        } catch (const CommandError&) {
+            answer.reset();  // the client could not be created
+        }
+        for (std::size_t i = 0; i < denied.size(); ++i) {
+            denied[i] = denied[i] && answer && (*answer)[i].is_denied;
         }
     }
-    vanished_ = now;
+    return denied;
 }
+
+void LiveCluster::watch_for_vanishing() {
+    using Clock = std::chrono::steady_clock;
+    static constexpr auto pause = 250ms;
+    auto poll = [this, last_possible = std::vector(all_.size(), Clock::now())](
+                    std::vector<bool>& vanished, const std::stop_token& stop) mutable {
+        Clock::time_point const asked = Clock::now();
+        std::vector<bool> const denied = denied_by_all(stop);
+        for (std::size_t i = 0; i < denied.size(); ++i) {
+            last_possible[i] = denied[i] ? last_possible[i] : Clock::now();
+            vanished[i] = vanished[i] || asked - last_possible[i] > denied_for + pause;
+        }
+    };
+    vanished_.emplace(std::vector<bool>(all_.size()), pause, std::move(poll));
+}
+
+void LiveCluster::stop_watching() {
+    vanished_.reset();
+    metadata_.reset();
+}
+
+void LiveCluster::look() {
+    Metadata const metadata = metadata_ ? metadata_->latest() : Metadata{};
+    for (std::uint32_t id = 0; id < metadata.size(); ++id) {
+        look_at(id, metadata[id]);
+    }
+    std::vector<bool> const vanished = vanished_ ? vanished_->latest() : std::vector<bool>{};
+    for (std::uint32_t id = 0; id < vanished.size(); ++id) {
+        if (vanished[id] && !std::exchange(partitions_[id].has_vanished, true)) {
+            setting_.trace.line(
+                [&] { return setting_.topics.label(broker::PartitionId{id}) + " has vanished"; });
+        }
+    }
+}
+
+void LiveCluster::look_at(std::uint32_t id, const PartitionMetadata& metadata) {
+    auto const label = [&] { return setting_.topics.label(broker::PartitionId{id}); };
+    std::optional<std::uint32_t> const leader = host_of(stage_.direct, metadata.leader);
+    if (!leader && metadata.leader >= 0) {
+        fail_with(
+            ExitCode::environment,
+            "broker {} leads {}, but the cluster did not list it at the start; run again when "
+            "all brokers are up",
+            metadata.leader, label());
+    }
+    std::vector<std::uint32_t> replicas;
+    for (std::uint32_t host = 0; host < brokers(); ++host) {
+        if (std::ranges::contains(metadata.replicas, stage_.direct[host].id)) {
+            replicas.push_back(host);
+        }
+    }
+    Partition& partition = partitions_[id];
+    if (leader && leader != partition.leader) {
+        observations_.happened(
+            {LiveEvent::Kind::leader, setting_.now_ns(), *leader + 1, id, replicas.size() == 1});
+        setting_.trace.line([&] { return fmt::format("n{} leads {}", *leader + 1, label()); });
+        faults_.on_leader(*leader, id);
+        leader_changes_ += partition.last_leader && partition.last_leader != leader ? 1U : 0U;
+        partition.last_leader = leader;
+    }
+    partition.leader = leader;
+    if (!replicas.empty()) {  // a partition without a leader lists none
+        partition.replicas = std::move(replicas);
+    }
+}
+
+// ---------------------------------------------------------------------------------------------
+// Queries
 
 bool LiveCluster::has_any_vanished() const {
-    return std::find(vanished_.begin(), vanished_.end(), true) != vanished_.end();
-}
-
-void LiveCluster::look(const LeaderWatch& watch) {
-    std::vector<PartitionHolders> now = watch.holders();
-    for (std::uint32_t partition = 0; partition < now.size(); ++partition) {
-        if (std::optional<std::int32_t> const id = now[partition].unknown_leader) {
-            throw LiveError{
-                ExitCode::environment,
-                fmt::format("broker {} leads {}, but the cluster did not list it at the start; run "
-                            "again when all brokers are up",
-                            *id, setting_.topics.label(broker::PartitionId{partition}))};
-        }
-        std::optional<std::uint32_t> const leader = now[partition].leader;
-        if (leader && leader != holders_[partition].leader) {
-            events_.push_back(LiveEvent{LiveEvent::Kind::leader, setting_.now_ns(), *leader + 1,
-                                        partition, now[partition].replicas.size() == 1});
-            setting_.trace.line([&] {
-                return fmt::format("n{} leads {}", *leader + 1,
-                                   setting_.topics.label(broker::PartitionId{partition}));
-            });
-            faults_.on_leader(*leader, partition);
-            std::optional<std::uint32_t> const last =
-                std::exchange(last_leaders_[partition], leader);
-            leader_changes_ += last && last != leader ? 1U : 0U;
-        }
-        holders_[partition].leader = leader;
-        if (!now[partition].replicas.empty()) {  // leaderless partitions list no replicas
-            holders_[partition].replicas = std::move(now[partition].replicas);
-        }
-    }
+    return std::ranges::any_of(partitions_, &Partition::has_vanished);
 }
 
 std::optional<std::uint32_t> LiveCluster::leader_of(std::uint32_t partition) const {
-    const std::optional<std::uint32_t>& leader = holders_[partition].leader;
+    const std::optional<std::uint32_t>& leader = partitions_[partition].leader;
     return leader && is_up(*leader) ? leader : std::nullopt;
 }
 
-std::optional<broker::PartitionId> LiveCluster::leaderless() const {
-    for (std::uint32_t partition = 0; partition < holders_.size(); ++partition) {
-        if (!leader_of(partition) && !vanished_[partition]) {
-            return broker::PartitionId{partition};
-        }
-    }
-    return std::nullopt;
-}
-
-bool LiveCluster::all_serve() const {
-    return std::all_of(hosts_.begin(), hosts_.end(),
-                       [](const LiveHost& host) { return host.serves(); });
-}
-
-bool LiveCluster::all_down() const {
-    return std::all_of(hosts_.begin(), hosts_.end(),
-                       [](const LiveHost& host) { return host.state == LiveHost::State::down; });
-}
-
-const std::vector<broker::BrokerId>& LiveCluster::replicas_of(std::uint32_t partition) const {
-    return setting_.topics.partition(broker::PartitionId{partition}).replicas;
+std::string LiveCluster::leaderless() const {
+    auto const found = std::ranges::find_if(
+        all_, [this](std::uint32_t id) { return !leader_of(id) && !has_vanished(id); });
+    return found == all_.end() ? "" : setting_.topics.label(broker::PartitionId{*found});
 }
 
 std::vector<std::uint32_t> LiveCluster::voters_of(std::uint32_t partition) const {
-    std::vector<std::uint32_t> voters = holders_[partition].replicas;
-    if (voters.empty()) {  // the metadata has not listed any replicas yet
+    std::vector<std::uint32_t> voters = partitions_[partition].replicas;
+    if (voters.empty()) {
         for (broker::BrokerId const replica : replicas_of(partition)) {
             voters.push_back(replica.value() - 1);
         }
+        std::ranges::sort(voters);
     }
-    std::ranges::sort(voters);
     return voters;
 }
 
 std::optional<PartitionView> LiveCluster::partition_view(std::uint32_t partition) const {
-    std::optional<std::uint32_t> const leader = leader_of(partition);
-    if (!leader) {
-        return std::nullopt;
-    }
-    PartitionView view{*leader, {}, {}, broker::Offset{}};
-    for (std::uint32_t const replica : holders_[partition].replicas) {
-        view.members.voters.push_back(member(replica));
-    }
-    std::sort(view.members.voters.begin(), view.members.voters.end());
-    return view;
-}
-
-broker::Member LiveCluster::member(std::uint32_t host) const {
-    return setting_.topics.formed_with(broker::BrokerId{host + 1});
+    return leader_of(partition).transform([&](std::uint32_t leader) {
+        PartitionView view{leader, {}, {}, broker::Offset{}};
+        for (std::uint32_t const replica : partitions_[partition].replicas) {
+            view.members.voters.push_back(member(replica));
+        }
+        return view;
+    });
 }
 
 std::uint64_t LiveCluster::disk_activity(std::uint32_t host) const {
@@ -161,11 +262,42 @@ Duration LiveCluster::largest_election_timeout() const {
     return raft.election_timeout + raft.election_jitter;
 }
 
-std::vector<std::uint32_t> LiveCluster::hosts_in_role(TargetKind, std::uint32_t) const {
-    refuse_live();
+// ---------------------------------------------------------------------------------------------
+// Reassignments
+
+bool LiveCluster::administrate(const broker::AdminRequested& request) {
+    const auto* const change = std::get_if<broker::ChangeMembers>(&request.what);
+    if (change == nullptr) {
+        refuse_live();
+    }
+    return reassign({.partition = request.partition, .to = brokers_of(change->voters)}) ==
+           Reply::accepted;
 }
-std::optional<ReplicaSet> LiveCluster::newest_members(std::uint32_t) const {
-    refuse_live();
+
+AdminControl::Reply LiveCluster::reassign(const MoveOrder& order) {
+    namespace protocol = broker::protocol;
+    auto const asked = std::ranges::find_if(
+        hosts_.all(), [](const LiveHost& host) { return host.serves() && host.pauses.empty(); });
+    if (asked == hosts_.all().end()) {
+        return Reply::refused;
+    }
+    protocol::AlterReassignmentsRequest request;
+    protocol::ReassignedTopic& topic = request.topics.add();
+    topic.name = setting_.topics.topic_of(order.partition).name;
+    protocol::ReassignedPartition& partition = topic.partitions.add();
+    partition.index = setting_.topics.partition(order.partition).index;
+    partition.replicas.emplace();
+    for (broker::BrokerId const id : order.to) {
+        partition.replicas->push_back(static_cast<std::int32_t>(id.value()));
+    }
+    // A broker answers such a request at once.
+    BrokerSocket socket{stage_.direct.begin()[asked - hosts_.all().begin()], 500ms};
+    auto const answer = socket.ask<protocol::AlterReassignmentsResponse>(
+        request, 0, BrokerSocket::Header::with_tags);
+    bool const accepts = answer && answer->error == protocol::KafkaError::none &&
+                         answer->topics.size() == 1 && answer->topics[0].partitions.size() == 1 &&
+                         answer->topics[0].partitions[0].error == protocol::KafkaError::none;
+    return accepts ? Reply::accepted : Reply::refused;
 }
 
 }  // namespace brokersim

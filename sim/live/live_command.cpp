@@ -9,12 +9,12 @@
 #include "sim/live/cluster_fit.h"
 #include "sim/live/foreign_brokers.h"
 #include "sim/live/foreign_topics.h"
-#include "sim/live/live_error.h"
 #include "sim/live/live_run.h"
 #include "sim/live/live_text.h"
 #include "sim/live/local_brokers.h"
 #include "sim/live/probe_gaps.h"
 #include "sim/live/stretch.h"
+#include "sim/process/exit_code.h"
 #include "sim/process/stop_signal.h"
 #include "sim/selection/expectations.h"
 #include "sim/selection/scenarios.h"
@@ -26,7 +26,6 @@
 #include <chrono>
 #include <filesystem>
 #include <mutex>
-#include <numeric>
 #include <thread>
 
 namespace brokersim {
@@ -60,12 +59,14 @@ Source source_of(const LiveCommand& command) {
     return source;
 }
 
-/// HOST:PORT, as librdkafka reads it.
-std::string address_text(const BrokerAddress& broker) {
-    bool const needs_brackets = broker.host.find(':') != std::string::npos && broker.host[0] != '[';
-    return needs_brackets ? fmt::format("[{}]:{}", broker.host, broker.port)
-                          : fmt::format("{}:{}", broker.host, broker.port);
-}
+class Timeline final : public TraceSink {
+public:
+    void line(std::uint64_t /*event*/, Time time, std::string_view what) override {
+        text +=
+            fmt::format("{:>10.3f} s  {}\n", static_cast<double>(time.nanoseconds()) / 1e9, what);
+    }
+    std::string text;
+};
 
 class Rounds {
 public:
@@ -152,42 +153,37 @@ private:
                 command_.cluster, source_.brokers, source_.commands,
                 std::chrono::nanoseconds{command_.recovery_wait_ns.value_or(0)}, setting.trace);
             stage.watch_addresses = command_.cluster;
-            stage.listed = source_.brokers;
-            stage.is_own = false;
+            stage.direct = source_.brokers;
             stage.limit = SendLimit{command_.rate};
-            for (const BrokerAddress& broker : source_.brokers) {
-                stage.ids.push_back(broker.id);
-                stage.each_address.push_back(address_text(broker));
-            }
             return stage;
         }
         stage.proxies = std::make_unique<Proxies>(setting, std::move(on_arrival));
         auto brokers = std::make_unique<LocalBrokers>(setting, *stage.proxies, source_.executables,
                                                       folder, adapted.flags);
-        stage.watch_addresses = brokers->direct_addresses();
-        stage.ports = brokers->direct_ports();
+        stage.direct = brokers->direct();
+        stage.watch_addresses = addresses_of(stage.direct);
         stage.brokers = std::move(brokers);
-        stage.ids.resize(setting.config.brokers);
-        std::iota(stage.ids.begin(), stage.ids.end(), 1);
         return stage;
     }
 
     void play_one(std::size_t number, std::uint64_t seed) {
         std::string const folder =
             fmt::format("{}/{}/round-{}", command_.out, scenario_.name, number);
+        Timeline timeline;
         try {
             std::filesystem::remove_all(folder);
             std::filesystem::create_directories(folder);
             Adapted const plan = adapted(seed);
-            LiveOutcome played =
-                plan.obstacles.empty() ? play_on_stage(plan, seed, folder) : refused(plan, seed);
-            finish(number, folder, played);
+            LiveOutcome played = plan.obstacles.empty()
+                                     ? play_on_stage(plan, seed, folder, timeline)
+                                     : refused(plan, seed);
+            finish(number, folder, played, timeline.text);
             end_if_unfit(played);
             return;
-        } catch (const LiveError& error) {
+        } catch (const CommandError& error) {
             fail(error.code, error.what());
-            if (!error.timeline.empty()) {
-                (void)write_file(folder + "/timeline.txt", error.timeline);
+            if (!timeline.text.empty()) {
+                (void)write_file(folder + "/timeline.txt", timeline.text);
             }
         } catch (const std::filesystem::filesystem_error& error) {
             fail(ExitCode::environment, error.what());
@@ -197,7 +193,8 @@ private:
         }
     }
 
-    LiveOutcome play_on_stage(const Adapted& plan, std::uint64_t seed, const std::string& folder) {
+    LiveOutcome play_on_stage(const Adapted& plan, std::uint64_t seed, const std::string& folder,
+                              Timeline& timeline) {
         bool const makes_topics = source_.place == LivePlace::cluster && command_.topic.empty();
         if (makes_topics) {
             create_topics(command_.cluster, plan.config.topics,
@@ -208,6 +205,7 @@ private:
             seed,
             plan,
             source_.earlier,
+            timeline,
             [&](const Setting& setting, std::function<void(std::uint32_t)> on_arrival) {
                 return build(plan, folder, setting, std::move(on_arrival));
             },
@@ -217,7 +215,7 @@ private:
         LiveOutcome played;
         try {
             played = play_live(round);
-        } catch (const LiveError&) {
+        } catch (const CommandError&) {
             say(makes_topics ? staying_text(plan) : "");
             throw;
         }
@@ -232,7 +230,7 @@ private:
         } else if (makes_topics && !command_.keep) {
             try {
                 delete_topics(command_.cluster, plan.config.topics);
-            } catch (const LiveError& error) {
+            } catch (const CommandError& error) {
                 // No further round begins, but this round's verdict counts.
                 fail(error.code, error.what());
             }
@@ -274,16 +272,17 @@ private:
         return outcome;
     }
 
-    void finish(std::size_t number, const std::string& folder, const LiveOutcome& played) {
+    void finish(std::size_t number, const std::string& folder, const LiveOutcome& played,
+                const std::string& timeline) {
         const RunResult& result = played.result;
         bool const expected = is_expected(scenario_, RunOptions{}, result);
         bool const kept = command_.keep || !expected || result.verdict == RunVerdict::fail;
         std::string const report = live_report(played);
         if (kept && !(write_file(folder + "/history.jsonl", played.history) &&
-                      write_file(folder + "/timeline.txt", played.timeline) &&
+                      write_file(folder + "/timeline.txt", timeline) &&
                       write_file(folder + "/report.txt", report) &&
                       write_file(folder + "/report.html", live_page(played)))) {
-            throw LiveError{ExitCode::environment, folder + " cannot be written"};
+            fail_with(ExitCode::environment, "{} cannot be written", folder);
         }
         if (!kept) {
             std::filesystem::remove_all(folder);
@@ -391,18 +390,18 @@ std::vector<Scenario> load_all(const LiveCommand& command) {
     for (const std::string& name : command.scenarios) {
         FoundScenarios const found = find_scenario(name, library_roots());
         if (found.paths.empty()) {
-            throw LiveError{ExitCode::scenario,
-                            found.error.empty() ? name + ": no scenario found" : found.error};
+            fail_with(ExitCode::scenario, "{}",
+                      found.error.empty() ? name + ": no scenario found" : found.error);
         }
         for (const std::string& file : found.paths) {
             for (const std::string& path : with_children(file)) {
                 std::optional<Scenario> scenario = load_scenario(path, command.json);
                 if (!scenario) {
-                    throw LiveError{ExitCode::scenario, path + " is not valid"};
+                    fail_with(ExitCode::scenario, "{} is not valid", path);
                 }
                 if (scenario->system != nullptr) {
-                    throw LiveError{ExitCode::scenario,
-                                    path + " names a system, which only a simulation can play"};
+                    fail_with(ExitCode::scenario,
+                              "{} names a system, which only a simulation can play", path);
                 }
                 expect_of_users_brokers(command, *scenario);
                 scenarios.push_back(std::move(*scenario));
@@ -422,9 +421,8 @@ ExitCode play_scenario(const LiveCommand& command, Scenario scenario, Source& so
     Rounds rounds{command, scenario, source, signal};
     Adapted const first = rounds.first();
     if (needs_previous_version(first.config) && command.previous_brokerd.empty()) {
-        throw LiveError{
-            ExitCode::usage,
-            scenario.name + " starts the previous version: name it with --previous-brokerd"};
+        fail_with(ExitCode::usage,
+                  "{} starts the previous version: name it with --previous-brokerd", scenario.name);
     }
     for (const Obstacle& obstacle : first.obstacles) {
         say(fmt::format("  cannot be played: {}; --without {} leaves it out\n", obstacle.text,
@@ -486,7 +484,7 @@ ExitCode live_command(const LiveCommand& command) {
             say(gaps_line(probes, command.against));
         }
         return code;
-    } catch (const LiveError& error) {
+    } catch (const CommandError& error) {
         say(fmt::format("brokersim: {}\n", error.what()));
         return error.code;
     }

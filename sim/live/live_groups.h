@@ -1,21 +1,36 @@
-// LiveGroups: the consumer groups of a live run as the cluster sees them: their names there, and
-// their coordinators.
+// LiveGroups: the consumer groups of a live run as the cluster sees them: their names there, their
+// coordinators, and the administrator's requests about them.
+//
+// Each request goes to the coordinator once, in the background and past any proxies.
 #pragma once
 
-#include "sim/live/coordinator_watch.h"
+#include "sim/live/background.h"
 #include "sim/live/live_run.h"
+#include "sim/live/observations.h"
 
 #include <cstdint>
+#include <list>
 #include <optional>
 #include <string>
 #include <vector>
 
 namespace brokersim {
 
+class FaultEngine;
+
+enum class AdminOutcome : std::uint8_t {
+    unanswered,  // the request may have taken effect
+    unknown,     // the answer is an error that leaves that open, too
+    refused,
+    absent,  // there is no such group
+    done,
+};
+
 /// Groups are indexes into RunConfig::groups.
 class LiveGroups {
 public:
-    LiveGroups(const Setting& setting, const LiveStage& stage);
+    LiveGroups(const Setting& setting, const LiveStage& stage, Observations& observations,
+               FaultEngine& faults);
 
     /// On an existing cluster the name has the id of the run, so that no other group is touched.
     [[nodiscard]] const std::string& name_of(std::uint32_t group) const { return names_[group]; }
@@ -23,25 +38,63 @@ public:
     [[nodiscard]] std::optional<std::uint32_t> coordinator_of(std::uint32_t group) const {
         return coordinators_[group];
     }
-    /// Requires a coordinator.
+    /// The name of a group that has never had a coordinator; empty if all have.
+    [[nodiscard]] std::string uncoordinated() const;
+
+    void watch_coordinators();
+    /// Takes the latest coordinators, and records the requests that have ended. Ends the command if
+    /// the cluster refuses a group.
+    void look();
+
+    /// Whether a real administrator can do that.
+    static bool can(GroupAction action) {
+        return action >= GroupAction::list && action <= GroupAction::set_offsets;
+    }
+
+    // These require a coordinator for each group.
+    /// action: list, describe, delete_group or set_offsets. offsets: for set_offsets, by partition
+    /// id. The fault `element` counts as effective once the coordinator answers.
+    void administer(std::uint32_t element, std::uint32_t group, GroupAction action,
+                    std::vector<std::int64_t> offsets);
+    [[nodiscard]] bool is_busy() const { return !calls_.empty(); }
+    /// Records the offsets of the groups that have not told them yet, and returns whether all have.
+    bool read_final_offsets();
+    /// Deletes the groups, and returns the names of those that stay. Blocks.
+    [[nodiscard]] std::vector<std::string> delete_all() const;
+
+private:
+    struct Coordinator {
+        std::int32_t id = -1;  // of the broker; -1: none
+        std::string refusal;   // an error that is not retriable; empty: none
+    };
+    struct Call {
+        std::uint32_t element;
+        std::uint32_t group;
+        GroupAction action;
+        std::vector<std::int64_t> offsets;
+        std::future<AdminOutcome> outcome{};
+    };
+
+    /// Returns whether the call has ended.
+    bool look_at(Call& call);
+    /// Records a request that may change offsets.
+    void record(const Call& call, reports::OpType type);
+    void record(const std::string& process, std::uint32_t group, reports::GroupOp op,
+                const std::vector<std::int64_t>& offsets);
     [[nodiscard]] const BrokerAddress& address_of(std::uint32_t group) const {
         return brokers_[coordinators_[group].value()];
     }
-    /// A group for which the cluster has never named a coordinator, if there is one.
-    [[nodiscard]] std::optional<std::uint32_t> uncoordinated() const;
 
-    void begin_watching();
-    /// Copies the watch's latest answers. Throws LiveError if the cluster refuses a group.
-    void look();
-    /// Deletes the groups, and returns the names of those that stay. Blocks.
-    std::vector<std::string> delete_all() const;
-
-private:
     Setting setting_;
-    std::vector<BrokerAddress> brokers_;
+    const std::vector<BrokerAddress>& brokers_;
+    Observations& observations_;
+    FaultEngine& faults_;
     std::vector<std::string> names_;
     std::vector<std::optional<std::uint32_t>> coordinators_;
-    std::optional<CoordinatorWatch> watch_;
+    std::optional<Poller<std::vector<Coordinator>>> watch_;
+    std::list<Call> calls_;
+    std::uint32_t groups_read_ = 0;
+    std::future<std::optional<std::vector<std::int64_t>>> fetching_;
 };
 
 }  // namespace brokersim

@@ -3,9 +3,9 @@
 
 #include "sim/faults/cluster_view.h"
 #include "sim/live/kafka.h"
-#include "sim/live/live_error.h"
 #include "sim/live/member_program.h"
 #include "sim/live/proxies.h"
+#include "sim/process/exit_code.h"
 #include "sim/process/own_executable.h"
 #include "sim/world/announcements.h"
 
@@ -83,14 +83,13 @@ void LiveMembers::Instance::send_orders() const {
     }
 }
 
-LiveMembers::LiveMembers(const Setting& setting, std::string brokers, const LiveGroups& groups,
-                         LiveGroupAdmin& admin, const EarlierRounds& earlier,
-                         Observations& observations, Announcements& announcements)
+LiveMembers::LiveMembers(const Setting& setting, std::string brokers, LiveGroups& groups,
+                         const EarlierRounds& earlier, Observations& observations,
+                         Announcements& announcements)
     : MemberControl{setting.config},
       setting_{setting},
       brokers_{std::move(brokers)},
       groups_{groups},
-      admin_{admin},
       earlier_{earlier},
       observations_{observations},
       announcements_{announcements},
@@ -159,7 +158,7 @@ void LiveMembers::work() {
     for (int i = 0; std::optional<std::string> const text = receive_message(reports_.near()); ++i) {
         std::optional<MemberReport> const report = decode_message<MemberReport>(*text);
         if (!report) {
-            throw LiveError{ExitCode::environment, "a member wrote: " + *text};
+            fail_with(ExitCode::environment, "a member wrote: {}", *text);
         }
         take(*report);
         if (i == at_once_max) {
@@ -214,9 +213,8 @@ void LiveMembers::on_exit(Instance& instance) {
     instance.log.on_exit();
     bool const was_fatal = status.exited_with(1);
     if (!was_fatal && !status.exited_with(0) && !status.died_of(SIGKILL)) {
-        throw LiveError{ExitCode::environment,
-                        fmt::format("the process of member {} ended with code {}", instance.name,
-                                    status.shell_code())};
+        fail_with(ExitCode::environment, "the process of member {} ended with code {}",
+                  instance.name, status.shell_code());
     }
     note(instance, status.exited_with(0) ? "has left" : was_fatal ? "has given up" : "is dead");
     if (Member& member = members_[instance.member]; member.running == &instance) {
@@ -318,7 +316,7 @@ void LiveMembers::start(std::uint32_t member) {
     // Keep Ctrl-C from the member, since this program ends its members itself.
     Subprocess& child = instance.process->child.emplace(
         Program{.path = program,
-                .words = {program, std::string{member_word}, encode_message(std::move(settings)),
+                .words = {program, std::string{member_word}, encode_message(settings),
                           std::to_string(orders)},
                 .passed_descriptor = orders},
         SubprocessOptions{.input = SubprocessOptions::Input::empty,
@@ -326,8 +324,8 @@ void LiveMembers::start(std::uint32_t member) {
                           .file = reports_.far(),
                           .group = SubprocessOptions::Group::own_group});
     if (!child.was_started()) {
-        throw LiveError{ExitCode::environment, fmt::format("no process could be started: {}",
-                                                           std::strerror(child.wait().number))};
+        fail_with(ExitCode::environment, "no process could be started: {}",
+                  std::strerror(child.wait().number));
     }
     state.running = &instance;
     state.starts_at.reset();
@@ -383,7 +381,7 @@ void LiveMembers::administer(std::uint32_t element, std::uint32_t group, GroupAc
     for (std::int64_t const end : read_below_) {
         offsets.push_back(random.between(std::int64_t{0}, end));
     }
-    admin_.begin(element, group, action, std::move(offsets));
+    groups_.administer(element, group, action, std::move(offsets));
 }
 
 std::optional<std::uint32_t> LiveMembers::coordinator_of(std::uint32_t group,

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "sim/faults/member_control.h"
-#include "sim/live/live_group_admin.h"
+#include "sim/live/live_groups.h"
 #include "sim/live/member_log.h"
 #include "sim/process/subprocess.h"
 
@@ -20,8 +20,8 @@ class Announcements;
 class LiveMembers final : public MemberControl {
 public:
     /// brokers: HOST:PORT, separated by commas.
-    LiveMembers(const Setting& setting, std::string brokers, const LiveGroups& groups,
-                LiveGroupAdmin& admin, const EarlierRounds& earlier, Observations& observations,
+    LiveMembers(const Setting& setting, std::string brokers, LiveGroups& groups,
+                const EarlierRounds& earlier, Observations& observations,
                 Announcements& announcements);
 
     /// Starts the members without a join_after.
@@ -85,8 +85,7 @@ private:
 
     Setting setting_;
     std::string brokers_;
-    const LiveGroups& groups_;
-    LiveGroupAdmin& admin_;
+    LiveGroups& groups_;
     const EarlierRounds& earlier_;
     Observations& observations_;
     Announcements& announcements_;

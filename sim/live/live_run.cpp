@@ -1,15 +1,14 @@
 // The phases of a live run, and its verdict.
 #include "sim/live/live_run.h"
 
-#include "broker_core/base/append_text.h"
 #include "broker_core/posix/amount.h"
 #include "reports/history/history_json.h"
 #include "sim/live/failover.h"
 #include "sim/live/final_read.h"
-#include "sim/live/live_error.h"
-#include "sim/live/live_loop.h"
-#include "sim/live/settling.h"
+#include "sim/live/live_world.h"
+#include "sim/process/exit_code.h"
 #include "sim/run/verdict.h"
+#include "sim/world/client_set.h"
 
 #include <fmt/format.h>
 
@@ -20,24 +19,13 @@
 namespace brokersim {
 namespace {
 
+using broker::operator""_s;
 using broker::posix::duration_text;
 
-constexpr Duration second{1'000'000'000};
-constexpr Duration stop_timeout = second * 30;
+constexpr Duration stop_timeout = 30_s;
+// The shorter timeout for the remaining waits, once one wait has timed out.
+constexpr Duration last_chance = 10_s;
 constexpr std::string_view wait_hint = "; --recovery-wait allows more time";
-
-class Timeline final : public TraceSink {
-public:
-    void line(std::uint64_t event, Time time, std::string_view text) override {
-        (void)event;
-        broker::append_text(text_, "{:>10.3f} s  {}\n",
-                            static_cast<double>(time.nanoseconds()) / 1e9, text);
-    }
-    std::string take() { return std::move(text_); }
-
-private:
-    std::string text_;
-};
 
 /// Whether the fault is a scripted rolling restart that is still in progress.
 bool is_scripted_roll(const ElementState& state) {
@@ -45,104 +33,97 @@ bool is_scripted_roll(const ElementState& state) {
            state.element.kind == FaultKind::rolling_restart;
 }
 
-class LiveRun {
+/// Partitions that have vanished are left out of every wait.
+class LiveRun : private LiveWorld {
 public:
-    explicit LiveRun(const LiveRound& round)
-        : round_{round},
-          parts_{round, phase_, timeline_},
-          loop_{round, parts_},
-          settling_{round, parts_, loop_} {}
+    explicit LiveRun(const LiveRound& played) : LiveWorld{played} {}
 
     LiveOutcome play() {
         warm_up();
         run();
         settle();
         read();
-        if (parts_.stage.is_own) {
-            parts_.processes.stop_all();
-            loop_.wait_for(stop_timeout, [this] { return parts_.cluster.all_down(); });
+        if (stage.is_own()) {
+            for (std::uint32_t host = 0; host < config.brokers; ++host) {
+                hosts.stop(host);
+            }
+            wait_for(stop_timeout,
+                     [this] { return std::ranges::all_of(hosts.all(), &LiveHost::is_down); });
         }
         LiveOutcome outcome = judge();
-        if (!parts_.stage.is_own) {
-            outcome.staying_groups = parts_.groups.delete_all();
+        if (!stage.is_own()) {
+            outcome.staying_groups = groups.delete_all();
         }
         return outcome;
     }
-    std::string take_timeline() { return timeline_.take(); }
 
 private:
-    void enter(Phase phase, const char* name) {
-        phase_ = phase;
-        parts_.trace.event(0, parts_.scheduler.now(), 0);
-        parts_.trace.line([&] { return fmt::format("-- {}", name); });
+    void enter(Phase next, const char* name) {
+        phase = next;
+        trace.event(0, scheduler.now(), 0);
+        trace.line([&] { return fmt::format("-- {}", name); });
     }
 
     void warm_up() {
         enter(Phase::warm_up, "start");
-        Duration const start_timeout = std::max(round_.timeout(), LiveRound::default_timeout);
-        for (std::size_t i = 0; i < parts_.stage.ids.size(); ++i) {
-            if (std::int32_t const id = parts_.stage.ids[i]; std::cmp_not_equal(id, i + 1)) {
-                parts_.trace.line([&] { return fmt::format("n{} is broker {}", i + 1, id); });
+        Duration const start_timeout = std::max(round.timeout(), LiveRound::default_timeout);
+        for (std::size_t i = 0; i < stage.direct.size(); ++i) {
+            if (std::int32_t const id = stage.direct[i].id; std::cmp_not_equal(id, i + 1)) {
+                trace.line([&] { return fmt::format("n{} is broker {}", i + 1, id); });
             }
         }
-        for (const NodeStart& start : parts_.config.starts) {
-            parts_.scheduler.push(Time{} + start.at,
-                                  Work{WorkKind::node_start, start.broker - 1, 0, 0});
+        for (const NodeStart& start : config.starts) {
+            scheduler.push(Time{} + start.at, Work{WorkKind::node_start, start.broker - 1, 0, 0});
         }
-        if (!loop_.wait_for(start_timeout, [this] {
-                return parts_.cluster.all_serve() || !parts_.processes.violations().list().empty();
-            })) {
-            throw LiveError{
-                ExitCode::environment,
-                fmt::format("the brokers did not accept clients within {}; their logs say why",
-                            duration_text(start_timeout))};
+        if (!wait_for(start_timeout,
+                      [this] { return all_serve() || !hosts.violations().list().empty(); })) {
+            fail_with(ExitCode::environment,
+                      "the brokers did not accept clients within {}; their logs say why",
+                      duration_text(start_timeout));
         }
-        if (const std::vector<Violation>& ended = parts_.processes.violations().list();
-            !ended.empty()) {
-            throw LiveError{ExitCode::environment, ended.front().text};
+        if (const std::vector<Violation>& ended = hosts.violations().list(); !ended.empty()) {
+            fail_with(ExitCode::environment, "{}", ended.front().text);
         }
-        loop_.watch_leaders();
-        if (!loop_.wait_for(start_timeout, [this] { return !parts_.cluster.leaderless(); })) {
-            throw LiveError{ExitCode::environment,
-                            fmt::format("{} has no leader {} after the start",
-                                        parts_.topics.label(*parts_.cluster.leaderless()),
-                                        duration_text(start_timeout))};
+        cluster.watch_leaders();
+        if (!wait_for(start_timeout, [this] { return cluster.leaderless().empty(); })) {
+            fail_with(ExitCode::environment, "{} has no leader {} after the start",
+                      cluster.leaderless(), duration_text(start_timeout));
         }
-        loop_.watch_for_vanishing();
+        if (!stage.is_own()) {
+            cluster.watch_for_vanishing();
+        }
         form_groups(start_timeout);
-        changes_in_warm_up_ = parts_.cluster.leader_changes();
+        changes_in_warm_up_ = cluster.leader_changes();
     }
 
     void form_groups(Duration timeout) {
-        parts_.groups.begin_watching();
-        if (!loop_.wait_for(timeout, [this] { return !parts_.groups.uncoordinated(); })) {
-            throw LiveError{ExitCode::environment,
-                            fmt::format("group {} has no coordinator {} after the start",
-                                        parts_.groups.name_of(*parts_.groups.uncoordinated()),
-                                        duration_text(timeout))};
+        groups.watch_coordinators();
+        if (!wait_for(timeout, [this] { return groups.uncoordinated().empty(); })) {
+            fail_with(ExitCode::environment, "group {} has no coordinator {} after the start",
+                      groups.uncoordinated(), duration_text(timeout));
         }
-        parts_.members.start_early();
+        members.start_early();
         // A group that does not form is reported at the end, as one that has not read.
-        loop_.wait_for(round_.timeout(), [this] { return parts_.members.have_joined(); });
+        wait_for(round.timeout(), [this] { return members.have_joined(); });
     }
 
     void run() {
         enter(Phase::run, "run");
-        parts_.faults.begin(parts_.scheduler.now());
-        parts_.workload.begin();
-        parts_.members.begin();
+        faults.begin(scheduler.now());
+        workload.begin();
+        members.begin();
         // End the phase early once the workload and the faults are done: more time would show
         // nothing.
-        loop_.wait_for(parts_.config.virtual_time, [this] {
-            return parts_.cluster.has_any_vanished() ||
-                   (parts_.workload.is_done() && parts_.faults.is_done() &&
-                    !parts_.clients.has_unanswered() && !parts_.members.has_pending_starts());
+        wait_for(config.virtual_time, [this] {
+            return cluster.has_any_vanished() ||
+                   (workload.is_done() && faults.is_done() && !clients.has_unanswered() &&
+                    !members.has_pending_starts());
         });
         // Real brokers take longer to start than simulated ones.
-        Duration const timeout = round_.timeout() * parts_.config.brokers;
-        bool const has_rolled = loop_.wait_for(timeout, [this] {
-            return parts_.cluster.has_any_vanished() ||
-                   std::ranges::none_of(parts_.faults.elements(), is_scripted_roll);
+        Duration const timeout = round.timeout() * config.brokers;
+        bool const has_rolled = wait_for(timeout, [this] {
+            return cluster.has_any_vanished() ||
+                   std::ranges::none_of(faults.elements(), is_scripted_roll);
         });
         if (!has_rolled) {
             inconclusive_reasons_.push_back(fmt::format(
@@ -152,20 +133,126 @@ private:
 
     void settle() {
         enter(Phase::settle, "heal");
-        parts_.faults.end();
-        parts_.network.lift_all();
-        if (parts_.stage.proxies != nullptr) {
-            parts_.stage.proxies->end_delays();
+        faults.end();
+        network.lift_all();
+        if (stage.proxies != nullptr) {
+            stage.proxies->end_delays();
         }
-        parts_.processes.allow_restarts();
-        parts_.members.heal();
-        std::optional<Stuck> const stuck = settling_.settle();
+        hosts.allow_restarts();
+        members.heal();
+        std::optional<Stuck> stuck = await_recovery();
+        give_up();
+        std::optional<Stuck> const unwritten =
+            write_everywhere(stuck ? std::min(round.timeout(), last_chance) : round.timeout());
+        give_up();  // no further message is acknowledged, so the final read cannot miss one
+        stuck = stuck ? stuck : unwritten;
         has_recovered_ = !stuck;
         report(stuck);
     }
 
+    std::optional<Stuck> await_recovery() {
+        Duration delivery;
+        for (const ProducerConfig& producer : config.producers) {
+            delivery = std::max(delivery, producer.delivery_timeout);
+        }
+        Duration const for_producers = round.timeout() + delivery;
+        Duration const for_brokers = round.recovery_wait.value_or(for_producers);
+        auto const have_brokers = [this] {
+            for (std::uint32_t host = 0; host < config.brokers; ++host) {
+                hosts.start(host);  // on every poll, since a broker may still have been stopping
+            }
+            return all_serve() && cluster.leaderless().empty();
+        };
+        Duration waited = for_brokers;
+        if (wait_for(for_brokers, have_brokers)) {
+            waited = for_producers;
+            if (wait_for(for_producers,
+                         [&] { return have_brokers() && waiting_producer() == 0; })) {
+                return std::nullopt;
+            }
+        }
+        std::string const when = duration_text(waited) + " after the faults";
+        if (!cluster.leaderless().empty()) {
+            return Stuck{"L1", fmt::format("{} has no leader {}", cluster.leaderless(), when)};
+        }
+        if (auto const silent = std::ranges::find_if_not(hosts.all(), &LiveHost::serves);
+            silent != hosts.all().end()) {
+            return Stuck{"L1", fmt::format("n{} accepts no clients {}",
+                                           silent - hosts.all().begin() + 1, when)};
+        }
+        return Stuck{"L4", fmt::format("producer p{} still has unanswered messages {}",
+                                       waiting_producer(), when)};
+    }
+
+    /// Sends a fresh acks=all message to each partition, and sends another one if it is refused.
+    std::optional<Stuck> write_everywhere(Duration timeout) {
+        LiveProducer& settler = clients.settler();
+        auto const is_done = [&](const broker::PartitionInfo& info) {
+            return is_settled(info.id.value()) || cluster.has_vanished(info.id.value());
+        };
+        auto const are_done = [&] { return std::ranges::all_of(topics.partitions(), is_done); };
+        for (Duration waited; waited < timeout; waited = waited + 1_s) {
+            for (const broker::PartitionInfo& info : topics.partitions()) {
+                if (!is_done(info) && !settler.awaits(info.id.value())) {
+                    wait_to_send();
+                    settler.send(info.id.value());
+                }
+            }
+            if (wait_for(1_s, are_done)) {
+                return std::nullopt;
+            }
+        }
+        return Stuck{
+            "L2", "a fresh acks=all message was not acknowledged within " + duration_text(timeout)};
+    }
+
+    /// Waits until every group has finished the records of the final read.
+    std::optional<Stuck> await_groups(const FinalLogs& logs) {
+        // A rebalance may wait for a dead member's session, and then for the rebalance timeout.
+        Duration rebalance;
+        for (const MemberConfig& member : config.members) {
+            rebalance = std::max(rebalance, member.session_timeout + member.max_poll_interval);
+        }
+        Duration const timeout = round.timeout() + rebalance;
+        if (wait_for(timeout, [&] { return members.why_behind(logs).empty(); })) {
+            return std::nullopt;
+        }
+        return Stuck{"G4", fmt::format("{} after the final read, {}", duration_text(timeout),
+                                       members.why_behind(logs))};
+    }
+
+    void give_up() {
+        wait_for(last_chance, [this] {
+            clients.give_up();
+            return !clients.has_unanswered();
+        });
+    }
+
+    /// Whether the partition has acknowledged a fresh acks=all message, or has too few voters to
+    /// accept one. Until then its high watermark may still be below acknowledged messages.
+    [[nodiscard]] bool is_settled(std::uint32_t partition) {
+        std::optional<PartitionView> const view = cluster.partition_view(partition);
+        return clients.settler().has_stored(partition) ||
+               (view && view->members.voters.size() <
+                            topics.topic_of(broker::PartitionId{partition}).min_insync_replicas);
+    }
+
+    /// The number (from 1) of a producer that waits for a response; 0: none does.
+    [[nodiscard]] std::uint32_t waiting_producer() const {
+        for (std::uint32_t partition = 0; partition < cluster.partitions(); ++partition) {
+            if (!cluster.has_vanished(partition) && clients.awaits(partition)) {
+                return clients.first_awaiting(partition);
+            }
+        }
+        return 0;
+    }
+
+    [[nodiscard]] bool all_serve() const {
+        return std::ranges::all_of(hosts.all(), &LiveHost::serves);
+    }
+
     void report(const std::optional<Stuck>& stuck) {
-        if (parts_.stage.is_own) {
+        if (stage.is_own()) {
             stuck_ = stuck;
         } else if (stuck) {  // not a failure: an existing cluster may take any time to recover
             inconclusive_reasons_.push_back(stuck->text + std::string{wait_hint});
@@ -174,20 +261,19 @@ private:
 
     void read() {
         enter(Phase::drain, "drain");
-        parts_.clients.stop_consumers();
-        FinalRead last{parts_.setting, parts_.stage.brokers->addresses(),
-                       clients_of(parts_.config) - 1, round_.earlier};
+        clients.stop_consumers();
+        FinalRead last{setting, stage.brokers->addresses(), clients_of(config) - 1, round.earlier};
         // Skip unsettled partitions, unless the round is stuck: it then fails anyway, and the logs
         // help to see why.
-        for (std::uint32_t i = 0; i < parts_.cluster.partitions() && !stuck_; ++i) {
-            if (!settling_.is_settled(i)) {
+        for (std::uint32_t i = 0; i < cluster.partitions() && !stuck_; ++i) {
+            if (!is_settled(i)) {
                 last.leave_out(i, "it acknowledged no fresh message after the faults");
             }
         }
-        Duration const timeout = round_.timeout() * 2;
-        if (!loop_.wait_for(timeout, [&] {
-                for (std::uint32_t i = 0; i < parts_.cluster.partitions(); ++i) {
-                    if (parts_.cluster.has_vanished(i)) {
+        Duration const timeout = round.timeout() * 2;
+        if (!wait_for(timeout, [&] {
+                for (std::uint32_t i = 0; i < cluster.partitions(); ++i) {
+                    if (cluster.has_vanished(i)) {
                         last.on_vanished(i);
                     }
                 }
@@ -198,77 +284,77 @@ private:
         }
         logs_ = last.logs();
         if (has_recovered_) {
-            report(settling_.await_groups(logs_));
+            report(await_groups(logs_));
         }
-        settling_.end_members();
-        if (has_recovered_ &&
-            !loop_.wait_for(timeout, [this] { return parts_.group_admin.read_final_offsets(); })) {
+        members.dismiss();
+        wait_for(last_chance, [this] { return !members.has_processes() && !groups.is_busy(); });
+        members.end();
+        if (has_recovered_ && !wait_for(timeout, [this] { return groups.read_final_offsets(); })) {
             inconclusive_reasons_.push_back(
                 fmt::format("no coordinator told the offsets of its group within {}{}",
                             duration_text(timeout), wait_hint));
         }
-        loop_.stop_watching();
-        if (!loop_.wait_for(LiveRound::default_timeout,
-                            [this] { return parts_.observations.is_current(); })) {
-            throw LiveError{ExitCode::environment, "librdkafka reports no statistics"};
+        cluster.stop_watching();
+        if (!wait_for(LiveRound::default_timeout, [this] { return observations.is_current(); })) {
+            fail_with(ExitCode::environment, "librdkafka reports no statistics");
         }
-        parts_.observations.record();
-        last.record(parts_.recorder);
+        observations.record();
+        last.record(recorder);
         drained_ = last.is_complete();
     }
 
     LiveOutcome judge() {
         LiveOutcome outcome;
         RunResult& result = outcome.result;
-        result.scenario = round_.scenario.name;
-        result.seed = round_.seed;
-        result.drawn = parts_.config.drawn_values;
-        result.plan = parts_.config.plan;
-        result.virtual_ns = result.wall_ns = parts_.scheduler.now().nanoseconds();
-        result.events = parts_.scheduler.events();
-        result.violations = parts_.processes.violations().list();
+        result.scenario = round.scenario.name;
+        result.seed = round.seed;
+        result.drawn = config.drawn_values;
+        result.plan = config.plan;
+        result.virtual_ns = result.wall_ns = scheduler.now().nanoseconds();
+        result.events = scheduler.events();
+        result.violations = hosts.violations().list();
         result.stuck = stuck_;
-        result.asked = parts_.workload.asked();
-        result.never_sent = parts_.workload.left_over();
-        result.lives = parts_.processes.lives();
+        result.asked = workload.asked();
+        result.never_sent = workload.left_over();
+        result.lives = hosts.lives();
 
-        reports::History& history = parts_.recorder.history();
-        complete_header(round_.scenario, round_.seed, parts_.config, history);
+        reports::History& history = recorder.history();
+        complete_header(round.scenario, round.seed, config, history);
         history.header.recorder = "brokersim live";
-        history.config.retention = deletes_records(parts_.config);
+        history.config.retention = deletes_records(config);
         history.config.contiguous = false;  // clients do not see the offsets of control records
         history.config.leaders_recorded = true;
         RunOptions options;
         options.full_report = true;
         bool const balanced = judge_history(history, options, result);
         outcome.history = reports::history_text(history);
-        collect_faults(parts_.faults.elements(), result);
+        collect_faults(faults.elements(), result);
         std::string const deleted = unasked_deletion(result.judgement.sums);
         Violations of_logs;
-        of_logs.at(0, parts_.scheduler.now());
-        if (!deleted.empty() && parts_.stage.is_own) {
+        of_logs.at(0, scheduler.now());
+        if (!deleted.empty() && stage.is_own()) {
             of_logs.add("B11", 0, [&] { return std::string{deleted}; });
         }
-        if (parts_.cluster.has_any_vanished()) {
+        if (cluster.has_any_vanished()) {
             of_logs.add("B2", 0, [this] { return vanished_text(); });
         }
-        round_.earlier.compare(logs_, of_logs);
-        if (!parts_.clients.has_unanswered() && result.judgement.sums.extra_legal > 0) {
-            parts_.observations.check_totals(parts_.config.run_id, logs_, of_logs);
+        round.earlier.compare(logs_, of_logs);
+        if (!clients.has_unanswered() && result.judgement.sums.extra_legal > 0) {
+            observations.check_totals(config.run_id, logs_, of_logs);
         }
         result.violations.insert(result.violations.end(), of_logs.list().begin(),
                                  of_logs.list().end());
-        collect_ack_gap(round_.scenario.expect, history, result);
+        collect_ack_gap(round.scenario.expect, history, result);
         result.send_rates = reports::send_rates(history);
         collect_violated(result);
         bool const has_probes = std::any_of(
             result.lives.begin(), result.lives.end(),
             [](const NodeLife& life) { return life.probes.count(broker::Probe::ack_sent) > 0; });
         if (has_probes) {
-            collect_probes(round_.scenario, result);
+            collect_probes(round.scenario, result);
         }
         decide(result, Ending{drained_, balanced, false, false});
-        withhold_pass(round_.scenario.expect, result);
+        withhold_pass(round.scenario.expect, result);
         if (!deleted.empty()) {
             inconclusive_reasons_.push_back(
                 deleted + "; they are lost, unless the cluster's own retention explains it");
@@ -284,8 +370,7 @@ private:
                                                inconclusive_reasons_.end());
         }
         outcome.has_recovered = has_recovered_;
-        outcome.has_vanished = parts_.cluster.has_any_vanished();
-        outcome.timeline = timeline_.take();
+        outcome.has_vanished = cluster.has_any_vanished();
         outcome.logs = std::move(logs_);
         return outcome;
     }
@@ -293,13 +378,13 @@ private:
     [[nodiscard]] std::string vanished_text() const {
         std::uint64_t messages = 0;
         std::vector<std::string> names;
-        for (const broker::TopicConfig& topic : parts_.topics.topics()) {
+        for (const broker::TopicConfig& topic : topics.topics()) {
             std::vector<std::string> labels;
             for (std::uint32_t i = 0; i < topic.partitions; ++i) {
-                broker::PartitionId const id = parts_.topics.first_of(topic) + i;
-                if (parts_.cluster.has_vanished(id.value())) {
-                    messages += parts_.clients.acknowledged_in(id.value());
-                    labels.push_back(parts_.topics.label(id));
+                broker::PartitionId const id = topics.first_of(topic) + i;
+                if (cluster.has_vanished(id.value())) {
+                    messages += clients.acknowledged_in(id.value());
+                    labels.push_back(topics.label(id));
                 }
             }
             if (labels.size() == topic.partitions) {
@@ -309,20 +394,19 @@ private:
         }
         return fmt::format(
             "{} acknowledged messages are gone with {}, which no broker has known for {} s",
-            messages, fmt::join(names, ", "), VanishWatch::denied_for.count());
+            messages, fmt::join(names, ", "), LiveCluster::denied_for.count());
     }
 
     void judge_failover(LiveOutcome& outcome) {
-        Failover const failover =
-            failover_of(round_.scenario.expect, draw_run(round_.scenario, round_.seed).topics,
-                        parts_.config.plan);
+        Failover const failover = failover_of(
+            round.scenario.expect, draw_run(round.scenario, round.seed).topics, config.plan);
         if (failover == Failover::none) {
             return;
         }
-        outcome.had_failover = parts_.cluster.leader_changes() > changes_in_warm_up_;
+        outcome.had_failover = cluster.leader_changes() > changes_in_warm_up_;
         // A missing failover makes the round inconclusive on an existing cluster. With local
         // brokers, the scenario's expected probes already check for it.
-        if (!*outcome.had_failover && failover == Failover::expected && !parts_.stage.is_own) {
+        if (!*outcome.had_failover && failover == Failover::expected && !stage.is_own()) {
             inconclusive_reasons_.emplace_back(
                 "the scenario expects a failover, and none happened");
         }
@@ -331,28 +415,27 @@ private:
     /// Why too little of the workload succeeded for a verdict; empty if enough did.
     [[nodiscard]] std::string why_workload_failed(const RunResult& result,
                                                   const reports::History& history) const {
-        if (std::string fatal = parts_.clients.fatal_error(); !fatal.empty()) {
+        if (std::string fatal = clients.fatal_error(); !fatal.empty()) {
             return fatal;
         }
-        RunOutcome workload;
-        workload.asked = result.asked;
-        workload.never_sent = result.never_sent;
-        parts_.clients.count_failures(workload);
-        return why_unstored(round_.scenario, workload, history, result.judgement,
-                            parts_.stage.is_own);
+        RunOutcome counts;
+        counts.asked = result.asked;
+        counts.never_sent = result.never_sent;
+        clients.count_failures(counts);
+        return why_unstored(round.scenario, counts, history, result.judgement, stage.is_own());
     }
 
     /// Describes records that the brokers deleted although the scenario has no retention or
     /// deletion; empty if there are none. The judge cannot report them, since it excuses every
     /// message below the log start.
     [[nodiscard]] std::string unasked_deletion(const reports::Sums& sums) const {
-        if (deletes_records(parts_.config)) {
+        if (deletes_records(config)) {
             return "";
         }
-        std::int64_t const acked = sums.below_start + round_.earlier.deleted(logs_);
+        std::int64_t const acked = sums.below_start + round.earlier.deleted(logs_);
         // If no acknowledged record was deleted, count the offsets that the log start has passed:
         // with acks=0, no client may have seen the records.
-        std::int64_t const deleted = acked > 0 ? acked : round_.earlier.deleted_offsets(logs_);
+        std::int64_t const deleted = acked > 0 ? acked : round.earlier.deleted_offsets(logs_);
         return deleted == 0
                    ? ""
                    : fmt::format(
@@ -360,12 +443,6 @@ private:
                          deleted, acked > 0 ? "acknowledged messages" : "offsets");
     }
 
-    const LiveRound& round_;
-    Phase phase_ = Phase::warm_up;
-    Timeline timeline_;
-    LiveParts parts_;
-    LiveLoop loop_;
-    Settling settling_;
     std::optional<Stuck> stuck_;
     std::vector<std::string>
         inconclusive_reasons_;              // each makes the round inconclusive, unless it fails
@@ -378,13 +455,7 @@ private:
 }  // namespace
 
 LiveOutcome play_live(const LiveRound& round) {
-    LiveRun run{round};
-    try {
-        return run.play();
-    } catch (LiveError& error) {
-        error.timeline = run.take_timeline();
-        throw;
-    }
+    return LiveRun{round}.play();
 }
 
 }  // namespace brokersim

@@ -5,11 +5,12 @@
 #pragma once
 
 #include "sim/clients/setting.h"
-#include "sim/live/broker_commands.h"
+#include "sim/live/broker_socket.h"
 #include "sim/live/earlier_rounds.h"
 #include "sim/live/playable.h"
 #include "sim/live/send_limit.h"
 #include "sim/run.h"
+#include "sim/trace.h"
 
 #include <cstdint>
 #include <functional>
@@ -27,14 +28,12 @@ class Proxies;
 struct LiveStage {
     std::unique_ptr<Proxies> proxies;  // nullptr: clients reach the brokers directly
     std::unique_ptr<Brokers> brokers;
-    std::string watch_addresses;       // where the round polls metadata, bypassing any proxies
-    std::vector<std::int32_t> ids;     // the cluster's broker ids of n1, n2, ..
-    std::vector<std::uint16_t> ports;  // the local brokers' own client ports, bypassing the proxies
-    std::vector<std::string> each_address;  // HOST:PORT of each broker of an existing cluster
-    std::vector<BrokerAddress> listed;      // the same brokers, as that cluster lists them
-    /// This program has configured and started the brokers, and stops them at the end.
-    bool is_own = true;
+    std::string watch_addresses;        // where the round polls metadata, bypassing any proxies
+    std::vector<BrokerAddress> direct;  // of n1, n2, .., also bypassing them
     SendLimit limit{UINT64_MAX};
+
+    /// Whether this program has configured and started the brokers, and stops them at the end.
+    [[nodiscard]] bool is_own() const { return proxies != nullptr; }
 };
 
 struct LiveRound {
@@ -42,6 +41,7 @@ struct LiveRound {
     std::uint64_t seed;
     const Adapted& adapted;
     const EarlierRounds& earlier;
+    TraceSink& timeline;  // receives a line for each event
     /// Creates the round's brokers and proxies. on_arrival: the proxies call it when bytes reach a
     /// broker.
     std::function<LiveStage(const Setting&, std::function<void(std::uint32_t)> on_arrival)> build;
@@ -55,8 +55,7 @@ struct LiveRound {
 
 struct LiveOutcome {
     RunResult result;
-    std::string history;   // brokersim-history/1
-    std::string timeline;  // a line per event
+    std::string history;  // brokersim-history/1
     FinalLogs logs;
     /// Whether a leader changed, if the scenario is about a failover.
     std::optional<bool> had_failover;
@@ -65,7 +64,7 @@ struct LiveOutcome {
     std::vector<std::string> staying_groups;  // that an existing cluster has not deleted
 };
 
-/// Plays the round and judges it. Throws LiveError if it cannot be played.
+/// Plays the round and judges it. Throws CommandError if it cannot be played.
 LiveOutcome play_live(const LiveRound& round);
 
 }  // namespace brokersim

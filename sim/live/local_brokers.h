@@ -2,13 +2,16 @@
 // proxies of the run.
 #pragma once
 
+#include "broker_core/posix/watch_file.h"
 #include "sim/clients/setting.h"
-#include "sim/live/broker_process.h"
+#include "sim/live/broker_socket.h"
 #include "sim/live/brokers.h"
 #include "sim/live/proxies.h"
+#include "sim/process/subprocess.h"
 
+#include <csignal>
 #include <cstdint>
-#include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -24,6 +27,9 @@ struct Executables {
     }
 };
 
+/// The brokerd that belongs to this program, or the one with this planted bug. Throws CommandError.
+std::string brokerd_executable(const std::string& plant);
+
 class LocalBrokers final : public Brokers {
 public:
     /// folder: gets a log and a data folder for each broker. more: further flags for every brokerd.
@@ -32,33 +38,35 @@ public:
 
     // Brokers
     void start(std::uint32_t broker) override;
-    void stop(std::uint32_t broker) override;
-    void kill(std::uint32_t broker) override;
-    void pause(std::uint32_t broker) override;
-    void resume(std::uint32_t broker) override;
-    void install(std::uint32_t broker, BrokerVersion version) override;
+    void stop(std::uint32_t broker) override { locals_[broker].process->signal(SIGTERM); }
+    void kill(std::uint32_t broker) override { locals_[broker].process->kill(); }
+    void pause(std::uint32_t broker) override { locals_[broker].process->signal(SIGSTOP); }
+    void resume(std::uint32_t broker) override { locals_[broker].process->signal(SIGCONT); }
+    void install(std::uint32_t broker, BrokerVersion version) override {
+        locals_[broker].command.front() = executables_.of(version);
+    }
     BrokerState look(std::uint32_t broker) override;
-    [[nodiscard]] std::string addresses() const override;
+    [[nodiscard]] std::string addresses() const override { return addresses_of(proxies_); }
 
     /// The brokers' own client addresses, which bypass the proxies and so all network faults.
-    [[nodiscard]] std::string direct_addresses() const;
-    [[nodiscard]] std::vector<std::uint16_t> direct_ports() const;
+    [[nodiscard]] const std::vector<BrokerAddress>& direct() const { return direct_; }
 
 private:
     struct Local {
         std::vector<std::string> command;
-        std::uint16_t port_for_clients = 0;  // the broker's own port, behind its proxy
-        std::uint16_t port_for_brokers = 0;
-        std::uint16_t proxy = 0;  // the proxy port to which clients connect
         std::uint32_t starts = 0;
-        std::unique_ptr<BrokerProcess> process;  // the most recently started process
+        // Of the latest start. The process dies with this object, and with this program.
+        std::optional<Subprocess> process;
+        std::optional<broker::posix::WatchFile> watch;  // in which the process counts its probes
+        broker::posix::Watched seen;
     };
-    void choose_ports(Proxies& proxies);
     [[nodiscard]] std::string path_of(std::uint32_t broker, const std::string& what) const;
+    [[nodiscard]] std::string watch_path_of(std::uint32_t broker) const;
 
     Executables executables_;
     std::string folder_;
-    /// Bound sockets that keep the brokers' ports reserved across restarts.
+    std::vector<BrokerAddress> direct_;
+    std::vector<BrokerAddress> proxies_;  // to which clients connect
     std::vector<Local> locals_;
 };
 

@@ -76,7 +76,7 @@ struct MemberReport {
 
 /// Message: MemberSettings, MemberOrders or MemberReport.
 template <class Message>
-std::string encode_message(Message message);
+std::string encode_message(const Message& message);
 /// Returns nullopt if `text` is not such a message.
 template <class Message>
 std::optional<Message> decode_message(std::string_view text);
@@ -85,7 +85,7 @@ std::optional<Message> decode_message(std::string_view text);
 /// senders. Neither is inherited by a child, unless it is passed explicitly.
 class SocketPair {
 public:
-    /// Throws LiveError.
+    /// Throws CommandError.
     SocketPair();
     SocketPair(const SocketPair&) = delete;
     SocketPair& operator=(const SocketPair&) = delete;

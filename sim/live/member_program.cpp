@@ -6,9 +6,8 @@
 
 #include "broker_core/base/hash.h"
 #include "sim/live/kafka.h"
-#include "sim/live/live_error.h"
 #include "sim/live/member_link.h"
-#include "sim/process/print.h"
+#include "sim/process/exit_code.h"
 
 #include <algorithm>
 #include <array>
@@ -70,7 +69,7 @@ public:
     /// Every offset that librdkafka has no value for becomes -1.
     [[nodiscard]] Positions positions_of(const rd_kafka_topic_partition_list_t& list) const {
         Positions positions;
-        for (const rd_kafka_topic_partition_t& one : items_of(list)) {
+        for (const rd_kafka_topic_partition_t& one : listed(list.elems, list.cnt)) {
             if (std::optional<std::uint32_t> const id = id_of(one.topic, one.partition)) {
                 positions[*id] = std::max<std::int64_t>(one.offset, -1);
             }
@@ -80,7 +79,7 @@ public:
     /// The error of a request, or else that of the first partition that has one.
     static rd_kafka_resp_err_t error_of(rd_kafka_resp_err_t error,
                                         const rd_kafka_topic_partition_list_t& list) {
-        for (const rd_kafka_topic_partition_t& one : items_of(list)) {
+        for (const rd_kafka_topic_partition_t& one : listed(list.elems, list.cnt)) {
             error = error != RD_KAFKA_RESP_ERR_NO_ERROR ? error : one.err;
         }
         return error;
@@ -89,7 +88,7 @@ public:
     /// Ends the process if the run cannot be told: nothing unrecorded may happen.
     void tell(MemberReport report) const {
         report.instance = instance_;
-        if (!send_message(STDOUT_FILENO, encode_message(std::move(report)))) {
+        if (!send_message(STDOUT_FILENO, encode_message(report))) {
             ::_exit(static_cast<int>(ExitCode::environment));
         }
     }
@@ -101,11 +100,6 @@ public:
     }
 
 private:
-    static std::span<const rd_kafka_topic_partition_t> items_of(
-        const rd_kafka_topic_partition_list_t& list) {
-        return {list.elems, static_cast<std::size_t>(list.cnt)};
-    }
-
     std::uint32_t instance_;
     std::vector<Name> names_;  // by partition id
 };
@@ -445,7 +439,8 @@ private:
                 reporter_.tell({Kind::reset}, {{partition, offset}});
                 return offset;
             }
-            refresh_leaders(client_.get(), topic, request_timeout_ms);
+            // librdkafka does not look for a new leader by itself after ask_ends().
+            (void)ask_metadata(client_.get(), topic, request_timeout_ms);
         }
     }
 
@@ -480,20 +475,14 @@ private:
 
 }  // namespace
 
-int run_member(std::string_view settings, std::string_view orders) {
+void run_member(std::string_view settings, std::string_view orders) {
     std::optional<MemberSettings> decoded = decode_message<MemberSettings>(settings);
     int socket = -1;
     std::from_chars(orders.data(), orders.data() + orders.size(), socket);
     if (!decoded || decoded->handling_ns.empty() || socket < 0) {
-        say("brokersim: only `brokersim live` starts members\n");
-        return static_cast<int>(ExitCode::usage);
+        fail_with(ExitCode::usage, "only `brokersim live` starts members");
     }
-    try {
-        LiveApplication{std::move(*decoded), socket}.run();
-    } catch (const LiveError& error) {
-        say(std::string{"brokersim: "} + error.what() + "\n");
-        return static_cast<int>(error.code);
-    }
+    LiveApplication{std::move(*decoded), socket}.run();
 }
 
 }  // namespace brokersim

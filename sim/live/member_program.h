@@ -12,7 +12,7 @@ namespace brokersim {
 inline constexpr std::string_view member_word = "--group-member";
 
 /// Runs a member until it has left, or librdkafka has a fatal error. settings: encoded
-/// MemberSettings. orders: the number of the socket. Returns the exit code.
-int run_member(std::string_view settings, std::string_view orders);
+/// MemberSettings. orders: the number of the socket.
+[[noreturn]] void run_member(std::string_view settings, std::string_view orders);
 
 }  // namespace brokersim

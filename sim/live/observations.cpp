@@ -16,6 +16,7 @@ std::vector<Item> copy_of(std::span<const Item> items) {
 
 }  // namespace
 
+using reports::History;
 using reports::OpType;
 
 void Observations::add_producer(const ProducerConfig& config) {
@@ -26,21 +27,34 @@ void Observations::add_producer(const ProducerConfig& config) {
 
 void Observations::sent(std::int64_t time_ns, const Message& message) {
     producers_[message.producer].bounds.on_send();
-    seen_.push_back(Seen{Kind::sent, message.producer, message.partition, time_ns, reports::absent,
-                         recorder_.message(message.producer + 1, message.sequence),
-                         message.sequence});
+    reports::SendMop const mop{recorder_.key(message.partition),
+                               recorder_.message(message.producer + 1, message.sequence)};
+    writes_.emplace_back([=, this](History& history) {
+        history.send_invoke(time_ns, recorder_.process(message.producer), {&mop, 1},
+                            fields_of(message));
+    });
 }
 
 void Observations::done(std::int64_t time_ns, const Message& message, const DeliveryReport& report,
-                        std::int64_t offset, std::optional<std::uint32_t> node) {
+                        std::int64_t offset, std::optional<std::uint32_t> host) {
     Producer& producer = producers_[message.producer];
     producer.bounds.on_delivery(message.sequence, report);
-    seen_.push_back(Seen{
-        Kind::done, message.producer, message.partition, time_ns, reports::unless_negative(offset),
-        recorder_.message(message.producer + 1, message.sequence), message.sequence});
-    if (node && producer.acks == reports::Acks::one) {
-        on_acks1_ack(time_ns, message.partition, *node);
+    reports::SendMop const mop{recorder_.key(message.partition),
+                               recorder_.message(message.producer + 1, message.sequence),
+                               reports::unless_negative(offset)};
+    writes_.emplace_back([=, this](History& history) {
+        history.send_done(time_ns, recorder_.process(message.producer),
+                          producers_[message.producer].bounds.outcome(message.sequence), {&mop, 1});
+    });
+    if (host && producer.acks == reports::Acks::one) {
+        on_acks1_ack(time_ns, message.partition, *host + 1);
     }
+}
+
+void Observations::add_leader(std::int64_t time_ns, std::uint32_t partition, std::uint32_t node) {
+    writes_.emplace_back([=, this](History& history) {
+        history.leader(time_ns, recorder_.key(partition), node, reports::absent);
+    });
 }
 
 /// An isolated leader keeps acknowledging acks=1 messages until it notices its successor, and those
@@ -52,10 +66,10 @@ void Observations::on_acks1_ack(std::int64_t time_ns, std::uint32_t partition, s
         return;
     }
     if (auto const earlier = leadership.deposed.find(node); earlier != leadership.deposed.end()) {
-        seen_[earlier->second].kind = Kind::withdrawn;
+        writes_[earlier->second] = nullptr;
     }
-    leadership.deposed[node] = seen_.size();
-    seen_.push_back(Seen{Kind::leader, node, partition, time_ns});
+    leadership.deposed[node] = writes_.size();
+    add_leader(time_ns, partition, node);
 }
 
 void Observations::counted(std::uint32_t producer, const ProducerStatistics& statistics) {
@@ -67,38 +81,48 @@ void Observations::read(std::int64_t time_ns, std::uint32_t client, std::uint32_
     if (value != nullptr && earlier_.wrote(*value)) {
         return;
     }
-    seen_.push_back(Seen{value == nullptr ? Kind::corrupt : Kind::read, client, partition, time_ns,
-                         offset,
-                         value == nullptr ? reports::no_value : recorder_.value_read(*value)});
+    bool const is_corrupt = value == nullptr;
+    reports::Record const record{offset,
+                                 is_corrupt ? reports::no_value : recorder_.value_read(*value)};
+    writes_.emplace_back([=, this](History& history) {
+        reports::PollPart const part{.key = recorder_.key(partition),
+                                     .records = {&record, is_corrupt ? 0U : 1U},
+                                     .corrupt = {&offset, is_corrupt ? 1U : 0U}};
+        history.poll_done(time_ns, recorder_.poller(client, partition), OpType::ok, {&part, 1});
+    });
 }
 
 void Observations::sought(std::int64_t time_ns, std::uint32_t client, std::uint32_t partition) {
-    seen_.push_back(Seen{Kind::sought, client, partition, time_ns});
+    writes_.emplace_back([=, this](History& history) {
+        reports::KeyId const key = recorder_.key(partition);
+        history.assign(time_ns, recorder_.poller(client, partition), OpType::ok, {&key, 1},
+                       reports::Choice::yes);
+    });
 }
 
-void Observations::happened(const LiveEvent& event) {
-    switch (event.kind) {
-        case LiveEvent::Kind::leader:
+void Observations::take_events() {
+    for (const LiveEvent& event : std::exchange(events_, {})) {
+        if (event.kind == LiveEvent::Kind::leader) {
             on_leader(event);
-            return;
-        case LiveEvent::Kind::crash:
+        } else if (event.kind == LiveEvent::Kind::crash) {
             on_crash(event);
-            return;
-        case LiveEvent::Kind::restart:
-            seen_.push_back(Seen{Kind::restart, event.node, 0, event.time_ns});
-            return;
+        } else {
+            writes_.emplace_back([event](History& history) {
+                history.restart(event.time_ns, event.node, reports::Disk::kept);
+            });
+        }
     }
 }
 
 Observations::Place Observations::reserve(std::int64_t time_ns) {
-    defer([](reports::History&) {});
-    return {time_ns, deferred_.size() - 1};
+    writes_.emplace_back();
+    return {time_ns, writes_.size() - 1};
 }
 
 void Observations::of_group(Place place, reports::ProcessId process, const reports::GroupOp& op) {
-    deferred_[place.index] = [place, process, copy = op, keys = copy_of(op.keys),
-                              offsets = copy_of(op.offsets),
-                              records = copy_of(op.records)](reports::History& history) mutable {
+    writes_[place.index] = [place, process, copy = op, keys = copy_of(op.keys),
+                            offsets = copy_of(op.offsets),
+                            records = copy_of(op.records)](History& history) mutable {
         copy.keys = keys;
         copy.offsets = offsets;
         copy.records = records;
@@ -108,18 +132,12 @@ void Observations::of_group(Place place, reports::ProcessId process, const repor
 
 void Observations::polled(std::int64_t time_ns, reports::ProcessId process,
                           const reports::PollPart& part) {
-    defer([time_ns, process, copy = part, records = copy_of(part.records),
-           corrupt = copy_of(part.corrupt)](reports::History& history) mutable {
+    writes_.emplace_back([time_ns, process, copy = part, records = copy_of(part.records),
+                          corrupt = copy_of(part.corrupt)](History& history) mutable {
         copy.records = records;
         copy.corrupt = corrupt;
         history.poll_done(time_ns, process, OpType::ok, {&copy, 1});
     });
-}
-
-void Observations::defer(std::function<void(reports::History&)> write) {
-    seen_.push_back(
-        Seen{.kind = Kind::deferred, .sequence = static_cast<std::uint32_t>(deferred_.size())});
-    deferred_.push_back(std::move(write));
 }
 
 void Observations::on_leader(const LiveEvent& event) {
@@ -130,19 +148,21 @@ void Observations::on_leader(const LiveEvent& event) {
     if (auto const early = leadership.deposed.find(event.node); early != leadership.deposed.end()) {
         // Withdraw the assumed step-down: this broker acknowledged as the new leader before the
         // metadata named it.
-        seen_[early->second].kind = Kind::withdrawn;
+        writes_[early->second] = nullptr;
     }
     leadership = {event.node, event.is_only_replica, {}};
-    seen_.push_back(Seen{Kind::leader, event.node, event.partition, event.time_ns});
+    add_leader(event.time_ns, event.partition, event.node);
 }
 
 void Observations::on_crash(const LiveEvent& event) {
-    seen_.push_back(Seen{Kind::crash, event.node, 0, event.time_ns});
+    writes_.emplace_back([event](History& history) {
+        history.crash(event.time_ns, event.node, reports::Disk::kept);
+    });
     // Record a leader change for each replicated partition that the crashed broker led: metadata
     // may never show a successor that leads only briefly.
     for (const auto& [partition, leadership] : leaderships_) {
         if (leadership.node == event.node && !leadership.is_only_replica) {
-            seen_.push_back(Seen{Kind::leader, event.node, partition, event.time_ns});
+            add_leader(event.time_ns, partition, event.node);
         }
     }
 }
@@ -174,8 +194,8 @@ void Observations::check_totals(std::uint64_t run_id, const FinalLogs& logs,
     }
 }
 
-reports::SendFields Observations::fields_of(const Seen& sent) const {
-    const Producer& producer = producers_[sent.client];
+reports::SendFields Observations::fields_of(const Message& sent) const {
+    const Producer& producer = producers_[sent.producer];
     reports::SendFields fields;
     fields.acks = producer.acks;
     fields.idempotent = producer.idempotent ? reports::Choice::yes : reports::Choice::no;
@@ -189,63 +209,12 @@ reports::SendFields Observations::fields_of(const Seen& sent) const {
     return fields;
 }
 
-void Observations::record(const Seen& seen) const {
-    reports::History& history = recorder_.history();
-    reports::KeyId const key =
-        seen.kind == Kind::crash || seen.kind == Kind::restart ? 0 : recorder_.key(seen.partition);
-    switch (seen.kind) {
-        case Kind::sent:
-        case Kind::done: {
-            reports::SendMop const mop{key, seen.value, seen.offset};
-            if (seen.kind == Kind::sent) {
-                history.send_invoke(seen.time_ns, recorder_.process(seen.client), {&mop, 1},
-                                    fields_of(seen));
-            } else {
-                history.send_done(seen.time_ns, recorder_.process(seen.client),
-                                  producers_[seen.client].bounds.outcome(seen.sequence), {&mop, 1});
-            }
-            return;
-        }
-        case Kind::read:
-        case Kind::corrupt: {
-            reports::Record const record{seen.offset, seen.value};
-            reports::PollPart part{key};
-            if (seen.kind == Kind::read) {
-                part.records = {&record, 1};
-            } else {
-                part.corrupt = {&seen.offset, 1};
-            }
-            history.poll_done(seen.time_ns, recorder_.poller(seen.client, seen.partition),
-                              OpType::ok, {&part, 1});
-            return;
-        }
-        case Kind::sought:
-            history.assign(seen.time_ns, recorder_.poller(seen.client, seen.partition), OpType::ok,
-                           {&key, 1}, reports::Choice::yes);
-            return;
-        case Kind::crash:
-            history.crash(seen.time_ns, seen.client, reports::Disk::kept);
-            return;
-        case Kind::restart:
-            history.restart(seen.time_ns, seen.client, reports::Disk::kept);
-            return;
-        case Kind::leader:
-            history.leader(seen.time_ns, key, seen.client, reports::absent);
-            return;
-        case Kind::deferred:
-            deferred_[seen.sequence](history);
-            return;
-        case Kind::withdrawn:
-            return;
-    }
-}
-
 void Observations::record() {
-    for (const Seen& seen : seen_) {
-        record(seen);
+    for (const auto& write : std::exchange(writes_, {})) {
+        if (write) {
+            write(recorder_.history());
+        }
     }
-    seen_.clear();
-    deferred_.clear();
 }
 
 }  // namespace brokersim

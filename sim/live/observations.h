@@ -4,7 +4,6 @@
 #include "scenarios/src/format/run_config.h"
 #include "sim/clients/recorder.h"
 #include "sim/live/earlier_rounds.h"
-#include "sim/live/live_hosts.h"
 #include "sim/live/resend_bounds.h"
 
 #include <cstdint>
@@ -15,6 +14,15 @@
 #include <vector>
 
 namespace brokersim {
+
+/// A crash, restart or leader change, to be recorded in the history for the judge.
+struct LiveEvent {
+    enum class Kind : std::uint8_t { crash, restart, leader } kind;
+    std::int64_t time_ns = 0;
+    std::uint32_t node = 0;  // the broker's number, from 1
+    std::uint32_t partition = 0;
+    bool is_only_replica = false;  // for Kind::leader: the partition has no other replica
+};
 
 /// Buffers the clients' observations until the run ends. Only then is it known how often a client
 /// may have resent a message, which decides how many copies are legal.
@@ -32,17 +40,20 @@ public:
         std::uint32_t sequence;
     };
     void sent(std::int64_t time_ns, const Message& message);
-    /// Records a delivery report. offset: where the message was stored, if known. node: the broker
-    /// that acknowledged it, from 1.
+    /// Records a delivery report. offset: where the message was stored, if known. host: the broker
+    /// that acknowledged it.
     void done(std::int64_t time_ns, const Message& message, const DeliveryReport& report,
-              std::int64_t offset = -1, std::optional<std::uint32_t> node = {});
+              std::int64_t offset = -1, std::optional<std::uint32_t> host = {});
     void counted(std::uint32_t producer, const ProducerStatistics& statistics);
     /// Records a record that a consumer received. value: nullptr if its checksum was wrong.
     void read(std::int64_t time_ns, std::uint32_t client, std::uint32_t partition,
               std::int64_t offset, const broker::ByteSpan* value);
     /// Records that the consumer restarted at the log start.
     void sought(std::int64_t time_ns, std::uint32_t client, std::uint32_t partition);
-    void happened(const LiveEvent& event);
+    /// The event waits for take_events(), so that it follows the answers that clients have received
+    /// before it, but not yet reported.
+    void happened(const LiveEvent& event) { events_.push_back(event); }
+    void take_events();
     /// Record an op of a member or an administrator of a group. They copy its lists.
     void of_group(std::int64_t time_ns, reports::ProcessId process, const reports::GroupOp& op) {
         of_group(reserve(time_ns), process, op);
@@ -66,27 +77,6 @@ public:
     void record();
 
 private:
-    enum class Kind : std::uint8_t {
-        sent,
-        done,
-        read,
-        corrupt,
-        sought,
-        crash,
-        restart,
-        leader,
-        withdrawn,
-        deferred
-    };
-    struct Seen {
-        Kind kind;
-        std::uint32_t client = 0;  // the number of the producer, consumer or broker, as `kind` says
-        std::uint32_t partition = 0;
-        std::int64_t time_ns = 0;
-        std::int64_t offset = reports::absent;
-        reports::ValueId value = reports::no_value;
-        std::uint32_t sequence = 0;  // sent, done: the message's number; deferred: its index
-    };
     struct Producer {
         reports::Acks acks;
         bool idempotent;
@@ -96,22 +86,21 @@ private:
         std::uint32_t node = 0;  // the leader according to the cluster's metadata
         bool is_only_replica = false;
         /// For each broker that acknowledged a message although the metadata named another leader:
-        /// the index in `seen_` of the leader change that was recorded as its step-down.
+        /// the index in `writes_` of the leader change that was recorded as its step-down.
         std::map<std::uint32_t, std::size_t> deposed;
     };
 
-    /// Keeps the place of an op that `write` adds to the history.
-    void defer(std::function<void(reports::History&)> write);
     void on_acks1_ack(std::int64_t time_ns, std::uint32_t partition, std::uint32_t node);
     void on_leader(const LiveEvent& event);
     void on_crash(const LiveEvent& event);
-    void record(const Seen& seen) const;
-    [[nodiscard]] reports::SendFields fields_of(const Seen& sent) const;
+    void add_leader(std::int64_t time_ns, std::uint32_t partition, std::uint32_t node);
+    [[nodiscard]] reports::SendFields fields_of(const Message& sent) const;
 
     Recorder& recorder_;
     const EarlierRounds& earlier_;
-    std::vector<Seen> seen_;
-    std::vector<std::function<void(reports::History&)>> deferred_;
+    /// Each adds one op to the history, unless it is empty.
+    std::vector<std::function<void(reports::History&)>> writes_;
+    std::vector<LiveEvent> events_;
     std::vector<Producer> producers_;
     std::map<std::uint32_t, Leadership> leaderships_;  // by partition
 };

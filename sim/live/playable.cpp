@@ -5,7 +5,7 @@
 #include "broker_core/posix/topic_flag.h"
 #include "faults/kinds.h"
 #include "scenarios/src/format/properties.h"
-#include "sim/live/live_group_admin.h"
+#include "sim/live/live_groups.h"
 
 #include <fmt/core.h>
 
@@ -132,7 +132,7 @@ std::optional<Obstacle> group_obstacle_of(const Element& element, const RunConfi
     if (element.phase == MemberPhase::syncing || element.part == StallPart::sync) {
         return Obstacle{"sync", what + ": librdkafka neither shows nor holds back its SyncGroup"};
     }
-    if (element.group_action != GroupAction::any && !LiveGroupAdmin::can(element.group_action)) {
+    if (element.group_action != GroupAction::any && !LiveGroups::can(element.group_action)) {
         return Obstacle{"group_admin",
                         what + ": a live run only lists, describes, deletes and sets offsets"};
     }
@@ -315,7 +315,7 @@ private:
         }
         if (element.kind == FaultKind::group_admin) {
             broker::Random random{adapted_.config.seed, element.id, 0};
-            while (!LiveGroupAdmin::can(element.group_action)) {
+            while (!LiveGroups::can(element.group_action)) {
                 element.group_action = static_cast<GroupAction>(
                     random.below(static_cast<std::uint64_t>(GroupAction::wrong_join)));
             }

@@ -2,7 +2,7 @@
 #include "sim/live/probe_gaps.h"
 
 #include "scenarios/src/format/library.h"
-#include "sim/live/live_error.h"
+#include "sim/process/exit_code.h"
 #include "sim/runner/worker.h"
 #include "sim/selection/expectations.h"
 #include "sim/selection/scenarios.h"
@@ -29,8 +29,7 @@ Against parse_against(const std::string& text) {
         const char* const end = text.data() + text.size();
         auto const [at, error] = std::from_chars(text.data() + colon + 1, end, against.seeds);
         if (error != std::errc{} || at != end || against.seeds == 0) {
-            throw LiveError{ExitCode::usage,
-                            fmt::format("--against '{}' is not SCENARIO[:SEEDS]", text)};
+            fail_with(ExitCode::usage, "--against '{}' is not SCENARIO[:SEEDS]", text);
         }
     }
     return against;
@@ -44,7 +43,7 @@ std::string gaps_line(const broker::Probes& real, const std::string& text) {
     std::optional<Scenario> const scenario =
         found.paths.empty() ? std::nullopt : load_scenario(found.paths.front(), false);
     if (!scenario) {
-        throw LiveError{ExitCode::scenario, found.error.empty() ? against.scenario : found.error};
+        fail_with(ExitCode::scenario, "{}", found.error.empty() ? against.scenario : found.error);
     }
     broker::Probes simulated;
     RunOptions options;

@@ -8,7 +8,7 @@
 namespace brokersim {
 
 /// Simulates `against` (SCENARIO[:SEEDS]), and returns a line that names the probes in `real` that
-/// no simulated run reached. Throws LiveError if there is no such scenario.
+/// no simulated run reached. Throws CommandError if there is no such scenario.
 std::string gaps_line(const broker::Probes& real, const std::string& against);
 
 }  // namespace brokersim

@@ -2,7 +2,7 @@
 #include "sim/live/proxies.h"
 
 #include "broker_core/base/bytes.h"
-#include "sim/live/live_error.h"
+#include "sim/process/exit_code.h"
 #include "sim/world/client_set.h"
 
 #include <fmt/core.h>
@@ -54,7 +54,7 @@ Proxies::Proxies(const Setting& setting, std::function<void(std::uint32_t)> on_a
 std::uint16_t Proxies::reserve_port() {
     auto port = broker::posix::bind_port(context_, {"127.0.0.1", 0});
     if (!port) {
-        throw LiveError{ExitCode::environment, "this machine has no free port"};
+        fail_with(ExitCode::environment, "this machine has no free port");
     }
     return ports_.emplace_back(std::move(*port)).local_endpoint().port();
 }
@@ -63,7 +63,7 @@ std::uint16_t Proxies::open(std::optional<std::uint32_t> from, std::uint32_t bro
                             std::uint16_t target_port) {
     std::uint16_t const port = reserve_port();
     if (!broker::posix::listen_on(ports_.back())) {
-        throw LiveError{ExitCode::environment, "a proxy cannot listen on its port"};
+        fail_with(ExitCode::environment, "a proxy cannot listen on its port");
     }
     listeners_.push_back(Listener{ports_.back(), from, broker, target_port});
     return port;

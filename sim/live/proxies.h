@@ -32,12 +32,12 @@ public:
 
     /// Opens a proxy port through which the broker `from` reaches `broker`, and returns it. If
     /// `from` is nullopt, the port is for clients. target_port: where `broker` itself listens on
-    /// this machine. Throws LiveError.
+    /// this machine. Throws CommandError.
     std::uint16_t open(std::optional<std::uint32_t> from, std::uint32_t broker,
                        std::uint16_t target_port);
 
     /// A port that is bound and does not listen refuses connections, lets a broker bind it too, and
-    /// keeps the system from choosing it for any other socket. Throws LiveError.
+    /// keeps the system from choosing it for any other socket. Throws CommandError.
     std::uint16_t reserve_port();
 
     /// Waits at most `timeout` for socket activity, then forwards the bytes that the links allow.

@@ -1,7 +1,7 @@
 // Starts, polls and ends a shell.
 #include "sim/live/shell_command.h"
 
-#include "sim/live/live_error.h"
+#include "sim/process/exit_code.h"
 
 #include <fmt/core.h>
 
@@ -18,9 +18,8 @@ namespace brokersim {
 ShellCommand::ShellCommand(const ShellScript& script) : output_{std::tmpfile()} {
     const std::string& command = script.text;
     if (output_ == nullptr) {
-        throw LiveError{ExitCode::environment,
-                        fmt::format("no temporary file for the output of `{}`: {}", command,
-                                    std::strerror(errno))};
+        fail_with(ExitCode::environment, "no temporary file for the output of `{}`: {}", command,
+                  std::strerror(errno));
     }
     ::fcntl(::fileno(output_.get()), F_SETFD, FD_CLOEXEC);
     shell_.emplace(Program{"/bin/sh", {"/bin/sh", "-c", command}, script.variables},
@@ -31,8 +30,8 @@ ShellCommand::ShellCommand(const ShellScript& script) : output_{std::tmpfile()} 
                                      .group = SubprocessOptions::Group::own_session,
                                      .parent_death_signal = 0});
     if (!shell_->was_started()) {
-        throw LiveError{ExitCode::environment, fmt::format("`{}` cannot be started: {}", command,
-                                                           std::strerror(shell_->wait().number))};
+        fail_with(ExitCode::environment, "`{}` cannot be started: {}", command,
+                  std::strerror(shell_->wait().number));
     }
 }
 

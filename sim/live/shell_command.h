@@ -20,7 +20,7 @@ struct ShellScript {
 class ShellCommand {
 public:
     /// Starts `/bin/sh -c text` in a session of its own, without input: a Ctrl-C at the terminal
-    /// must not end it, nor a broker that it leaves running. Throws LiveError.
+    /// must not end it, nor a broker that it leaves running. Throws CommandError.
     explicit ShellCommand(const ShellScript& script);
 
     /// The shell's exit code, 128 or more for a signal; nullopt while it runs. Processes that it

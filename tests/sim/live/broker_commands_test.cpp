@@ -1,8 +1,7 @@
 // The commands with which users play faults on a cluster of their own.
 #include "sim/live/broker_commands.h"
 
-#include "sim/live/host_name.h"
-#include "sim/live/live_error.h"
+#include "sim/process/exit_code.h"
 
 #include <catch2/catch.hpp>
 
@@ -63,7 +62,7 @@ TEST_CASE("a command belongs to an action") {
     CHECK(commands.at("kill") == "kill -9 $(cat n{node})");
     CHECK(commands.at("stop") == "a=b");
     for (const char* const wrong : {"kill", "kill=", "=true", "explode=true"}) {
-        CHECK_THROWS_AS(parse_commands({wrong}), LiveError);
+        CHECK_THROWS_AS(parse_commands({wrong}), CommandError);
     }
 }
 
@@ -79,7 +78,7 @@ TEST_CASE("a plan names the commands that it needs") {
           "stop broker 1: down 1\nstop broker 2: down 2\n"
           "start broker 1: up 1\nstart broker 2: up 2\n");
     CHECK(commands_text({}, {}, brokers).empty());
-    CHECK_THROWS_AS(commands_text({rolls, rests}, commands, brokers), LiveError);
+    CHECK_THROWS_AS(commands_text({rolls, rests}, commands, brokers), CommandError);
 }
 
 }  // namespace
