@@ -217,12 +217,12 @@ RULE(r23, "R23", safety, "raft_state_sound", "",
 // was durable there.
 // The log records how far it is synced, so that a recovery can tell damage from
 // a torn tail.
-// sim/world/error_rules.h: a broker stops after a failed sync of its directory.
+// sim/oracle/host_rules.cpp: a broker stops after a failed sync of its directory.
 RULE(r24, "R24", safety, "recovery_sound", "",
      "A restart recovers everything that was readable on the disk, and nothing else.",
      RecoveryRules, SyncProofs)
 
-// AsyncCompletionSafe: also sim/world/steps.cpp
+// AsyncCompletionSafe: also sim/oracle/oracle.cpp
 // What a node counts as stable of its own log is stored on its disk, entry for entry. A
 // completion of an earlier log, or of a sync that was submitted before the write completed,
 // proves nothing. So a node never compacts an entry in the step that appends it.
@@ -231,7 +231,7 @@ RULE(r25, "R25", safety, "recovery_sound", "",
      "truncation proves nothing.",
      Beliefs)
 
-// RightToLead: also sim/world/topic_lives.h
+// RightToLead: also sim/oracle/host_rules.cpp
 // A new leader has the votes of a quorum. It is a voter in the last configuration of its log,
 // in the one before it, as the last one may not be committed yet, or in that of a candidate
 // which asked for its vote (thesis 4.2.2). When a leader tells another node to campaign, that
@@ -254,7 +254,7 @@ RULE(r26, "R26", safety, "election_safety", "Raft thesis 3.10, 4.2.2, 6.2, 9.6",
 
 // WrongDirectoryRefused: sim/drills/refusals.cpp
 // A broker refuses a directory that is incomplete or does not fit its flags. It logs why, and
-// changes no file. sim/world/manifest_rule.h, in every run: a replica serves only after the
+// changes no file. sim/oracle/host_rules.cpp, in every run: a replica serves only after the
 // durable manifest lists it.
 RULE(r27, "R27", safety, "operations_safe", "",
      "A broker refuses a directory that is incomplete or does not fit its flags, logs why, and "
@@ -418,7 +418,7 @@ RULE(b13, "B13", safety, "all_requests_answered", "",
 // No valid batch is refused as invalid or too large, and none with acks=1
 // for lack of replicas.
 // No leader refuses a known producer's next batch as out of order or fenced.
-// sim/world/error_rules.h: a broker that drops a request with acks=0 closes its connection.
+// sim/oracle/host_rules.cpp: a broker that drops a request with acks=0 closes its connection.
 RULE(b14, "B14", safety, "no_phantoms", "KAFKA-13574",
      "A broker tells the truth about the fate of a batch.",
      AttemptFates, EntryRules, ProduceAnswers)
@@ -515,7 +515,7 @@ RULE(g3, "G3", safety, "commits_survive", "",
      "no answer shows an older one.",
      GroupChecks)
 
-// GroupProgress: sim/world/group_progress.h
+// GroupProgress: sim/oracle/group_progress.h
 // After the faults a group of healthy members becomes stable, and reads every partition to its
 // end, in bounded time.
 RULE(g4, "G4", liveness, "groups_progress", "",
@@ -538,33 +538,33 @@ RULE(g6, "G6", safety, "groups_sound", "",
 
 // Liveness. L1 to L4 must hold when the run has settled after the faults.
 
-// sim/world/settlement.cpp
+// sim/oracle/settlement.cpp
 // Every partition has a leader that committed in its own term.
 RULE(l1, "L1", liveness, "recovers", "",
      "After the faults, every partition has a leader that committed in its own term.")
 
-// sim/world/settlement.cpp
+// sim/oracle/settlement.cpp
 // A fresh acks=all message is acknowledged, and each consumer that is behind receives
 // further records.
 RULE(l2, "L2", liveness, "recovers", "",
      "After the faults, each partition acknowledges a new message, and each lagging consumer "
      "receives records.")
 
-// sim/world/settlement.cpp
+// sim/oracle/settlement.cpp
 // All replicas of a partition are equal, and a broker on a new disk is a member again.
 // An accepted change of members is complete if its voters run.
-// sim/world/metadata_rule.h: every broker names the leader, the replicas and those in sync, and
+// Every broker names the leader, the replicas and those in sync, and
 // lists no reassignment that could finish.
 RULE(l3, "L3", liveness, "recovers replicas_identical", "",
      "After the faults, replicas and metadata converge.")
 
-// sim/world/settlement.cpp; also checked at all times
+// sim/oracle/settlement.cpp; also checked at all times
 // No client waits for an answer that will not come.
 RULE(l4, "L4", liveness, "all_requests_answered", "",
      "No client ever waits for an answer that cannot come.",
      OwedAnswers)
 
-// sim/world/usual_events.h, sim/run, sim/harness
+// sim/oracle/host_rules.cpp, sim/run, sim/harness
 // At all times elections, snapshots and events have causes, and stay below a bound. The run
 // ends within its event budget, and each step of a broker within the run's limit of time.
 // Each reply of a follower permits one window of bytes.
@@ -573,18 +573,18 @@ RULE(l5, "L5", efficiency, "progress_during_faults", "",
      "There is no livelock and no needless work.",
      LinkCounters)
 
-// sim/oracle/progress_watch.h, sim/world/progress_rule.cpp
+// sim/oracle/progress.cpp, progress_watch.h
 // During the faults, a healthy majority of a partition's voters keeps committing.
 RULE(l6, "L6", liveness, "progress_during_faults", "",
      "During faults, a healthy majority keeps committing.")
 
-// sim/oracle/stall_watch.h, sim/world/stall_rule.cpp
+// sim/oracle/progress.cpp
 // A leader whose own disk stores nothing, while a quorum of the other voters stores its
 // entries, gives up its leadership within a bound.
 RULE(l7, "L7", liveness, "progress_during_faults", "",
      "A leader whose disk stalls steps down if a quorum of the others stores its entries.")
 
-// sim/world/space_rule.h
+// sim/oracle/host_rules.cpp
 // After the faults, a broker holds no more than a few segments of disk space that it allocated
 // and does not use, nor more than a few files that a snapshot has replaced. It keeps no more
 // payloads in memory than broker.hot_buffer_bytes, and no undo records of committed entries.
@@ -592,19 +592,19 @@ RULE(l7, "L7", liveness, "progress_during_faults", "",
 // Snapshots replace deleted entries while clients write.
 // At all times, a replica whose records are all deleted removes them from its log
 // within a bound, also without further writes.
-// sim/world/full_disk_rule.h: without other faults, a full disk blocks no commit that its
+// sim/oracle/progress.cpp: without other faults, a full disk blocks no commit that its
 // reserve could hold, and no log whose records are all deleted. Only essential files get
 // the space of the reserve.
 // Batches in flight stay within broker.admission_bytes.
 // Those of one partition stay within its limits.
 // The coordinator rewrites its log of offsets, and those of empty groups expire.
-// sim/world/memory_rule.h: a broker keeps no state of connections that have ended.
-// sim/world/steps.h: it sends records only with memory that its host has granted.
+// sim/oracle/host_rules.cpp: a broker keeps no state of connections that have ended.
+// sim/oracle/oracle.cpp: it sends records only with memory that its host has granted.
 RULE(l8, "L8", efficiency, "space_returned", "",
      "Disk space and memory stay bounded.",
      ProducerExpiry, BacklogCounters, GroupChecks)
 
-// sim/world/catch_up_rule.h
+// sim/oracle/progress.cpp
 // While a follower lacks committed entries, and it and its leader work, it stores further ones
 // within a window, also while clients write. A leader sends every member a message once per
 // election timeout, and entries to a lagging one that answers its heartbeats.
@@ -620,7 +620,7 @@ RULE(l10, "L10", liveness, "progress_during_faults", "",
      "lead.",
      LeaderReturns)
 
-// sim/oracle/shutdown_watch.h, sim/world/shutdown_rule.h
+// sim/oracle/progress.cpp
 // A graceful stop ends within its grace period. The broker waits for a successor no longer than
 // raft.transfer_timeout, and for its disk only while operations are in flight or being retried.
 RULE(l11, "L11", liveness, "progress_during_faults", "",

@@ -98,23 +98,6 @@ struct CallDraw {
 /// Requires a word other than `any`.
 [[nodiscard]] AdminCall draw_call(RequestWord word, const CallDraw& draw);
 
-// admin_calls.cpp: well-formed requests, in every offered version.
-[[nodiscard]] AdminCall draw_api_versions(const CallDraw& draw);
-[[nodiscard]] AdminCall draw_metadata(const CallDraw& draw);
-[[nodiscard]] AdminCall draw_describe_configs(const CallDraw& draw);
-[[nodiscard]] AdminCall draw_create_topics(const CallDraw& draw);
-[[nodiscard]] AdminCall draw_delete_topics(const CallDraw& draw);
-[[nodiscard]] AdminCall draw_create_partitions(const CallDraw& draw);
-[[nodiscard]] AdminCall draw_list_reassignments(const CallDraw& draw);
 [[nodiscard]] AdminCall draw_move(const CallDraw& draw, Move move);
-[[nodiscard]] AdminCall draw_wrong_reassignment(const CallDraw& draw);
-
-// wrong_calls.cpp: requests that no broker serves.
-[[nodiscard]] AdminCall draw_unsupported_feature(const CallDraw& draw);
-[[nodiscard]] AdminCall draw_invalid_batch(const CallDraw& draw);
-[[nodiscard]] AdminCall draw_too_long(const CallDraw& draw);
-[[nodiscard]] AdminCall draw_other_version(const CallDraw& draw);
-[[nodiscard]] AdminCall draw_unknown_api(const CallDraw& draw);
-[[nodiscard]] AdminCall draw_malformed(const CallDraw& draw);
 
 }  // namespace brokersim

@@ -81,9 +81,7 @@ Time AdminClient::own_deadline() const {
 }
 
 void AdminClient::send_call(const Job& job) {
-    RequestTag tag;
-    tag.kind = RequestKind::admin;
-    tag.correlation_id = next_correlation();
+    RequestTag tag = next_tag(RequestKind::admin, 0);
     tag.call = static_cast<std::uint32_t>(calls_.size());
     broker::Random random{job.seed, "admin.call"};
     CallDraw const draw{

@@ -4,6 +4,7 @@
 #include "broker_core/base/check.h"
 #include "broker_core/protocol/api_versions.h"
 #include "broker_core/protocol/frame.h"
+#include "broker_core/protocol/list_offsets.h"
 #include "broker_core/protocol/metadata.h"
 
 #include <fmt/core.h>
@@ -15,18 +16,6 @@
 namespace brokersim {
 
 namespace protocol = broker::protocol;
-
-namespace {
-
-Bytes versions_request(const RequestTag& tag) {
-    Bytes frame;
-    protocol::append_request(frame, {tag.version, tag.correlation_id, std::nullopt},
-                             protocol::ApiVersionsRequest{.client_software_name = "brokersim",
-                                                          .client_software_version = "1"});
-    return frame;
-}
-
-}  // namespace
 
 std::string missing_versions(ByteSpan body, const ClientVersions& versions) {
     using enum protocol::ApiKey;
@@ -132,6 +121,18 @@ void Client::send_without_answer(std::uint32_t broker, const RequestTag& tag, By
     port_.send(*links_[broker].connection, tag, std::move(frame));
 }
 
+std::int32_t Client::list_offsets(std::uint32_t broker, std::uint32_t partition,
+                                  std::int64_t timestamp_ms, Duration timeout) {
+    RequestTag tag = next_tag(RequestKind::list_offsets, config_.versions.list_offsets);
+    tag.partition = partition;
+    tag.timestamp_ms = timestamp_ms;
+    const broker::PartitionInfo& info = topics_.partition(broker::PartitionId{partition});
+    protocol::ListOffsetsRequest request;
+    request.topics.push_back({topics_.topics()[info.topic].name, {{info.index, timestamp_ms}}});
+    send(broker, tag, timeout, frame_of(tag, request));
+    return tag.correlation_id;
+}
+
 void Client::on_connected(std::uint32_t connection) {
     Link* const link = link_of(connection);
     if (link == nullptr) {
@@ -139,12 +140,11 @@ void Client::on_connected(std::uint32_t connection) {
     }
     link->connect_deadline = Time::never();
     // Every Kafka client begins a new connection with an ApiVersions request (KIP-35, KIP-511).
-    RequestTag tag;
-    tag.kind = RequestKind::api_versions;
-    tag.correlation_id = next_correlation();
-    tag.version = config_.versions.api_versions;
+    RequestTag tag = next_tag(RequestKind::api_versions, config_.versions.api_versions);
     link->requests.push_back(Request{tag, now() + config_.request_timeout});
-    port_.send(connection, tag, versions_request(tag));
+    port_.send(connection, tag,
+               frame_of(tag, protocol::ApiVersionsRequest{.client_software_name = "brokersim",
+                                                          .client_software_version = "1"}));
     pump();
 }
 
@@ -255,21 +255,13 @@ inline void Client::ask_metadata() {
         }
         return;
     }
-    RequestTag tag;
-    tag.kind = RequestKind::metadata;
-    tag.correlation_id = next_correlation();
-    tag.version = config_.versions.metadata;
-    Bytes frame;
+    RequestTag tag = next_tag(RequestKind::metadata, config_.versions.metadata);
     protocol::MetadataRequest request;
     if (tag.version == 0) {
         request.topics.emplace();  // it has no null, and the empty list means all topics
     }
     request.allow_auto_topic_creation = false;
-    protocol::append_request(frame,
-                             protocol::RequestInfo{.api_version = tag.version,
-                                                   .correlation_id = tag.correlation_id,
-                                                   .client_id = std::nullopt},
-                             request);
+    Bytes frame = frame_of(tag, request);
     metadata_asked_ = true;
     send(cluster_.contact(), tag, config_.request_timeout, std::move(frame));
 }

@@ -11,9 +11,10 @@
 #include "broker_core/base/random.h"
 #include "broker_core/base/time.h"
 #include "broker_core/broker/topics.h"
+#include "broker_core/protocol/api_table.h"
 #include "broker_core/protocol/error_code.h"
-#include "sim/clients/client_versions.h"
-#include "sim/clients/endpoint.h"
+#include "broker_core/protocol/frame.h"
+#include "broker_core/protocol/produce.h"
 #include "sim/clients/metadata_cache.h"
 #include "sim/devices/connection.h"
 #include "sim/engine/scheduler.h"
@@ -25,6 +26,46 @@
 #include <vector>
 
 namespace brokersim {
+
+/// The version in which a client sends each request. The defaults are those of librdkafka 2.0.
+struct ClientVersions {
+    static constexpr std::int16_t unused = -1;  // no client of the run sends this request
+
+    std::int16_t api_versions = 3;
+    std::int16_t metadata = 4;
+    std::int16_t init_producer_id = 1;
+    std::int16_t list_offsets = 2;
+    std::int16_t produce = 7;
+    std::int16_t fetch = 11;
+    /// Selects the version of each request of consumer groups; 0: the newest that is offered.
+    std::uint64_t groups_seed = 0;
+
+    [[nodiscard]] std::int16_t of_groups(broker::protocol::ApiKey key) const {
+        const auto& api = *broker::protocol::find_api(static_cast<std::int16_t>(key));
+        if (groups_seed == 0) {
+            return api.version_max;
+        }
+        broker::Random random{groups_seed, "group.version", static_cast<std::uint64_t>(key)};
+        return static_cast<std::int16_t>(random.between(api.version_min, api.version_max));
+    }
+};
+
+/// Draws each version from all that the broker serves.
+inline ClientVersions draw_versions(broker::Random random) {
+    using broker::protocol::ApiKey;
+    auto const draw = [&random](ApiKey key, std::int16_t least = 0) {
+        const auto& api = *broker::protocol::find_api(static_cast<std::int16_t>(key));
+        return static_cast<std::int16_t>(
+            random.between(std::max(least, api.version_min), api.version_max));
+    };
+    return {draw(ApiKey::api_versions),
+            draw(ApiKey::metadata),
+            draw(ApiKey::init_producer_id),
+            draw(ApiKey::list_offsets),
+            draw(ApiKey::produce, broker::protocol::produce_version_of_batches),
+            draw(ApiKey::fetch),
+            random.next()};
+}
 
 /// A client's interface to the simulated world: time, connections and timers.
 class ClientPort {
@@ -78,6 +119,28 @@ inline Duration longest_backoff(Duration first) {
 /// "Fetch 11, Metadata 4"; empty if it offers all.
 std::string missing_versions(ByteSpan body, const ClientVersions& versions);
 
+/// Receives all events of one client machine. It ignores connections that it does not know, and
+/// timers that are not due.
+class Endpoint {
+public:
+    Endpoint() = default;
+    Endpoint(const Endpoint&) = delete;
+    Endpoint& operator=(const Endpoint&) = delete;
+    virtual ~Endpoint() = default;
+
+    virtual void on_connected(std::uint32_t connection) = 0;
+    /// The connection broke, or was refused.
+    virtual void on_closed(std::uint32_t connection) = 0;
+    virtual void on_response(std::uint32_t connection, const FrameInFlight& frame) = 0;
+    virtual void on_timer() = 0;
+    /// Sends what can be sent now; called once to start and after every event.
+    virtual void pump() = 0;
+    /// The partition exists from now on, and the client may begin to use it.
+    virtual void on_created(std::uint32_t /*partition*/) {}
+    /// The partition was deleted: the client gives up its pending requests for it.
+    virtual void on_deleted(std::uint32_t /*partition*/) {}
+};
+
 class Client : public Endpoint {
 public:
     Client(const ClientConfig& config, const broker::Topics& topics, ClientPort& port);
@@ -124,7 +187,25 @@ protected:
     void send(std::uint32_t broker, const RequestTag& tag, Duration timeout, Bytes frame);
     /// Sends a produce request with acks=0, which has no response. Requires reach(broker).
     void send_without_answer(std::uint32_t broker, const RequestTag& tag, Bytes frame);
-    std::int32_t next_correlation() { return ++correlation_; }
+    /// The tag of a new request, with the next correlation id.
+    RequestTag next_tag(RequestKind kind, std::int16_t version) {
+        RequestTag tag;
+        tag.kind = kind;
+        tag.correlation_id = ++correlation_;
+        tag.version = version;
+        return tag;
+    }
+    template <class Message>
+    static Bytes frame_of(const RequestTag& tag, const Message& request) {
+        Bytes frame;
+        broker::protocol::append_request(frame, {tag.version, tag.correlation_id, std::nullopt},
+                                         request);
+        return frame;
+    }
+    /// Sends a ListOffsets request, and returns its correlation id. It names one partition, so its
+    /// response concerns one leader. timestamp_ms: a time, or a special timestamp.
+    std::int32_t list_offsets(std::uint32_t broker, std::uint32_t partition,
+                              std::int64_t timestamp_ms, Duration timeout);
 
     [[nodiscard]] Time now() const { return port_.now(); }
     /// The wait before a retry, with jitter.

@@ -3,7 +3,6 @@
 
 #include "broker_core/protocol/list_offsets.h"
 #include "sim/clients/error_meaning.h"
-#include "sim/clients/offset_request.h"
 #include "sim/clients/user_partitions.h"
 
 #include <limits>
@@ -72,12 +71,10 @@ void Prober::work() {
         if (!broker || !reach(*broker)) {
             return;
         }
-        RequestTag const tag =
-            offset_tag(next_correlation(), config_.versions.list_offsets, i, draw_question(i));
         partitions_[i].asked = true;
         partitions_[i].next_at = now() + interval_;
         schedule(i);
-        send(*broker, tag, config_.request_timeout, offset_request(tag, topics_));
+        list_offsets(*broker, i, draw_question(i), config_.request_timeout);
     });
 }
 

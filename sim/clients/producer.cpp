@@ -5,12 +5,16 @@
 #include "broker_core/partition/record_batch.h"
 #include "broker_core/protocol/frame.h"
 #include "broker_core/protocol/init_producer_id.h"
+#include "sim/clients/batch_compression.h"
+#include "sim/clients/client_clock.h"
 #include "sim/clients/error_meaning.h"
-#include "sim/clients/open_batches.h"
 #include "sim/clients/request_parts.h"
+#include "sim/clients/send_history.h"
 
 #include <algorithm>
 #include <limits>
+#include <optional>
+#include <utility>
 
 namespace brokersim {
 
@@ -24,6 +28,20 @@ using protocol::KafkaError;
 using reports::OpType;
 
 namespace {
+
+ProducerBatch* find_batch(OpenBatches& batches, std::uint64_t cookie) {
+    ProducerBatch* const at = std::ranges::lower_bound(batches, cookie, {}, &ProducerBatch::cookie);
+    return at == batches.end() || at->cookie != cookie ? nullptr : at;
+}
+
+/// Whether the batch at index `place` is a retry, and an earlier batch went to a former leader.
+bool retry_would_overtake(const OpenBatches& batches, std::size_t place,
+                          std::optional<std::uint32_t> leader) {
+    const ProducerBatch* const batch = &batches[place];
+    return batch->state == ProducerBatch::State::backing_off &&
+           std::any_of(batches.begin(), batch,
+                       [leader](const ProducerBatch& earlier) { return earlier.leader != leader; });
+}
 
 std::int16_t wire_acks(ProducerAcks acks) {
     switch (acks) {
@@ -100,16 +118,8 @@ void Producer::ask_producer_id() {
     if (pid_request_.is_asked || now() < pid_request_.retry_at || !reach(cluster_.contact())) {
         return;
     }
-    RequestTag tag;
-    tag.kind = RequestKind::init_producer_id;
-    tag.correlation_id = next_correlation();
-    tag.version = config_.versions.init_producer_id;
-    Bytes frame;
-    protocol::append_request(frame,
-                             protocol::RequestInfo{.api_version = tag.version,
-                                                   .correlation_id = tag.correlation_id,
-                                                   .client_id = std::nullopt},
-                             protocol::InitProducerIdRequest{});
+    RequestTag tag = next_tag(RequestKind::init_producer_id, config_.versions.init_producer_id);
+    Bytes frame = frame_of(tag, protocol::InitProducerIdRequest{});
     pid_request_.is_asked = true;
     Client::send(cluster_.contact(), tag, config_.request_timeout, std::move(frame));
 }
@@ -238,10 +248,7 @@ std::vector<Producer::Part> Producer::with_others(const Part& first, std::uint32
 }
 
 [[gnu::flatten]] void Producer::send_batches(std::span<const Part> parts, std::uint32_t broker) {
-    RequestTag tag;
-    tag.kind = RequestKind::produce;
-    tag.correlation_id = next_correlation();
-    tag.version = config_.versions.produce;
+    RequestTag tag = next_tag(RequestKind::produce, config_.versions.produce);
     tag.acks = wire_acks(producer_.acks);
     name_parts(tag, parts.size(), [&](RequestTag& of, std::size_t place) {
         of.partition = parts[place].partition;
@@ -264,12 +271,7 @@ std::vector<Producer::Part> Producer::with_others(const Part& first, std::uint32
     add_parts(request, tag, topics_, [&](const RequestTag& of, protocol::ProducePartition& part) {
         part.records = find_batch(partitions_[of.partition].batches, of.batch)->records;
     });
-    Bytes frame;
-    protocol::append_request(frame,
-                             protocol::RequestInfo{.api_version = tag.version,
-                                                   .correlation_id = tag.correlation_id,
-                                                   .client_id = std::nullopt},
-                             request);
+    Bytes frame = frame_of(tag, request);
     for (const Part& part : parts) {
         partitions_[part.partition].retries.remove(*part.batch);
         part.batch->state = BatchState::in_flight;
@@ -433,6 +435,234 @@ void Producer::give_up(std::uint32_t partition) {
 void Producer::on_deleted(std::uint32_t partition) {
     give_up(partition);
     Client::on_deleted(partition);
+}
+
+// ---------------------------------------------------------------------------------------------
+// The identity of a batch (producer id, epoch, sequence), and its encoding
+
+void Producer::assign_sequence(Partition& state, Batch& batch) const {
+    auto const count = static_cast<std::int32_t>(batch.messages.size());
+    batch.ordinal = state.next_ordinal++;
+    batch.epoch = state.epoch;
+    batch.base_sequence = state.next_sequence;
+    batch.unwrapped = state.next_unwrapped;
+    state.next_sequence =
+        partition_ns::sequence_after(Sequence{state.next_sequence}, count).value();
+    state.next_unwrapped += count;
+}
+
+void Producer::encode_batch(std::uint32_t partition, Batch& batch) {
+    partition_ns::BatchProducer identity;
+    if (producer_.idempotent) {
+        identity = partition_ns::BatchProducer{ProducerId{batch.pid}, ProducerEpoch{batch.epoch},
+                                               Sequence{batch.base_sequence}};
+    }
+    // Reserve once: a record needs at most this many bytes besides its value.
+    constexpr std::size_t record_overhead_bytes = 28;
+    std::size_t size = partition_ns::batch_header_size_bytes;
+    for (const ProducerMessage& message : batch.messages) {
+        size += message.payload_bytes + record_overhead_bytes;
+    }
+    batch.records.clear();
+    batch.records.reserve(size);
+    RecordTimes::Batch times;
+    bool const has_append_time = producer_.timestamps == Timestamps::log_append;
+    partition_ns::RecordBatchBuilder builder{
+        batch.records, identity,
+        has_append_time ? partition_ns::attribute_append_time : std::uint16_t{0}};
+    for (const ProducerMessage& message : batch.messages) {
+        value_.clear();
+        append_payload(value_, MessageIdentity{run_id_, number_, message.sequence},
+                       message.payload_bytes, producer_.payload_content);
+        partition_ns::Record record;
+        record.value = broker::ByteSpan{value_};
+        record.timestamp_ms =
+            shown_ms(producer_.timestamps, std::max(Time{}, batch.formed - message.age));
+        if (times_.is_kept()) {
+            times.push_back(record.timestamp_ms);
+        }
+        builder.add(record);
+    }
+    builder.finish();
+    if (producer_.compression != Compression::none) {
+        compress_batch(batch.records, static_cast<partition_ns::Codec>(producer_.compression));
+    }
+    batch.crc = partition_ns::RecordBatchView{batch.records}.crc();
+    if (times_.is_kept()) {
+        if (has_append_time) {  // the batch's timestamp overrides those of its records
+            std::int64_t const latest_ms = *std::max_element(times.begin(), times.end());
+            times.assign(times.size(), latest_ms);
+        }
+        times_.add(partition, batch.crc, std::move(times));
+    }
+}
+
+void Producer::bump_epoch(std::uint32_t partition) {
+    Partition& state = partitions_[partition];
+    if (state.epoch == std::numeric_limits<std::int16_t>::max()) {
+        return;  // the epoch cannot rise further: retry without a bump
+    }
+    ++state.epoch;
+    // A new epoch begins at sequence 0, whatever sequence the first epoch began at.
+    state.next_sequence = 0;
+    state.next_unwrapped = 0;
+    for (Batch& batch : state.batches) {
+        if (batch.state == BatchState::in_flight) {
+            // The producer stops waiting for the response to the old epoch and sequence.
+            batch.maybe_appended = true;
+            batch.identity_maybe_stored = true;
+            retry(partition, batch);
+        }
+        ++next_cookie_;
+        batch.cookie = next_cookie_;
+        if (batch.identity_maybe_stored) {
+            ++batch.identities_maybe_stored;
+            batch.identity_maybe_stored = false;
+        }
+        assign_sequence(state, batch);
+        encode_batch(partition, batch);
+    }
+}
+
+// ---------------------------------------------------------------------------------------------
+// When a producer sends a batch again, and which batch goes next
+
+void Producer::retry(std::uint32_t partition, Batch& batch) {
+    RetryQueue& retries = partitions_[partition].retries;
+    retries.remove(batch);
+    batch.state = BatchState::backing_off;
+    batch.retry_at = now() + backoff(batch.attempts_at_leader);
+    if (batch.attempts > producer_.retry_attempts) {
+        batch.expires = now();  // expire the batch, so that it is given up in order
+    }
+    if (!producer_.idempotent) {
+        retries.add(batch);
+    }
+}
+
+void Producer::on_unknown_fate(std::uint32_t partition, Batch& batch) {
+    batch.maybe_appended = true;
+    batch.identity_maybe_stored = true;
+    retry(partition, batch);
+    if (producer_.flavour == ProducerFlavour::naive_bump && producer_.idempotent) {
+        bump_epoch(partition);
+    }
+    bool const may_copy = !producer_.idempotent && batch.expires > now();
+    if (may_copy && !retry_budget_.take(batch.records.size())) {
+        RetryQueue& retries = partitions_[partition].retries;
+        retries.remove(batch);
+        batch.expires = now();
+        retries.add(batch);
+    }
+}
+
+Producer::Batch* Producer::next_batch(std::uint32_t partition, Linger linger) {
+    Partition& state = partitions_[partition];
+    if (!producer_.idempotent) {
+        if (std::optional<std::uint64_t> const due = state.retries.first_due(now())) {
+            Batch* const batch = find_batch(state.batches, *due);
+            return batch->expires > now() ? batch : nullptr;  // batches are given up in order
+        }
+        return form_batch(partition, linger) ? &state.batches.back() : nullptr;
+    }
+    auto const waits_for_earlier = [&](std::size_t place) {
+        return producer_.flavour == ProducerFlavour::implicit_ack
+                   ? retry_would_overtake(state.batches, place, cluster_.leader(partition))
+                   : memory_.accepts_any_sequence && !state.is_known;
+    };
+    for (std::size_t i = 0;; ++i) {
+        if (i == state.batches.size() && !form_batch(partition, linger)) {
+            return nullptr;
+        }
+        if (i > 0 && waits_for_earlier(i)) {
+            return nullptr;
+        }
+        Batch& batch = state.batches[i];
+        bool const waits = batch.state == BatchState::backing_off && batch.retry_at > now();
+        if (waits && !batch.is_zombie) {
+            return nullptr;  // no later batch may overtake a retry
+        }
+        if (batch.state != BatchState::in_flight && batch.expires <= now()) {
+            return nullptr;  // batches are given up in order
+        }
+        if (batch.state != BatchState::in_flight && !waits) {
+            return &batch;
+        }
+    }
+}
+
+Time Producer::own_deadline() const {
+    Time deadline = Time::never();
+    if (open_messages_ == 0) {
+        return deadline;
+    }
+    busy_.for_each([&](std::uint32_t partition) {
+        const Partition& state = partitions_[partition];
+        if (!state.queued.empty()) {
+            Time const accepted = state.queued.front().accepted;
+            deadline = earlier(deadline, accepted + producer_.delivery_timeout);
+            if (accepted + producer_.linger > now()) {
+                deadline = earlier(deadline, accepted + producer_.linger);
+                // Also wake up when the producer's pause ends, because a batch may be full by then.
+                Time const resumes = state.queued.back().accepted;
+                deadline = resumes > now() ? earlier(deadline, resumes) : deadline;
+            }
+        }
+        if (!producer_.idempotent) {
+            deadline = earlier(deadline, state.retries.next_deadline(now()));
+            return;
+        }
+        for (const Batch& batch : state.batches) {
+            if (batch.state == BatchState::backing_off && batch.retry_at > now()) {
+                deadline = earlier(deadline, batch.retry_at);
+            }
+            if (batch.state != BatchState::in_flight && batch.expires > now()) {
+                deadline = earlier(deadline, batch.expires);
+            }
+        }
+    });
+    if (producer_.idempotent && pid_ < 0 && !pid_request_.is_asked &&
+        pid_request_.retry_at > now()) {
+        deadline = earlier(deadline, pid_request_.retry_at);
+    }
+    return deadline;
+}
+
+// ---------------------------------------------------------------------------------------------
+// How an instance of a producer is replaced while it pauses, and how it returns
+
+bool Producer::hand_over(std::uint32_t partition) {
+    Partition& state = partitions_[partition];
+    bool const has_epoch = producer_.idempotent && state.pid >= 0 && state.pid == pid_ &&
+                           !state.raises_epoch &&
+                           state.epoch < std::numeric_limits<std::int16_t>::max();
+    if (!memory_.keeps_epochs || producer_.flavour != ProducerFlavour::bump || !has_epoch ||
+        !form_batch(partition, Linger::is_over)) {
+        return false;
+    }
+    Batch& left = state.batches.back();
+    left.is_zombie = true;
+    left.state = BatchState::backing_off;
+    left.retry_at = now() + producer_.pause_for;
+    left.expires = left.retry_at + producer_.delivery_timeout;
+    state.raises_epoch = true;
+    return true;
+}
+
+void Producer::end_pauses() {
+    pauses_.end(now());
+    for (Partition& state : partitions_) {
+        for (Queued& queued : state.queued) {
+            queued.accepted = std::min(queued.accepted, now());
+        }
+        for (Batch& batch : state.batches) {
+            if (batch.is_zombie) {
+                batch.retry_at = std::min(batch.retry_at, now());
+                batch.expires = std::min(batch.expires, now() + producer_.delivery_timeout);
+            }
+        }
+    }
+    pump();
 }
 
 }  // namespace brokersim

@@ -6,7 +6,6 @@
 #include "broker_core/protocol/frame.h"
 #include "broker_core/protocol/list_offsets.h"
 #include "sim/clients/error_meaning.h"
-#include "sim/clients/offset_request.h"
 #include "sim/clients/request_parts.h"
 #include "sim/clients/user_partitions.h"
 
@@ -27,12 +26,6 @@ constexpr std::int32_t fetch_max_wait_ms = 500;
 template <class T>
 void append(std::vector<T>& all, const std::vector<T>& more) {
     all.insert(all.end(), more.begin(), more.end());
-}
-
-protocol::RequestInfo info_of(const RequestTag& tag) {
-    return protocol::RequestInfo{.api_version = tag.version,
-                                 .correlation_id = tag.correlation_id,
-                                 .client_id = std::nullopt};
 }
 
 }  // namespace
@@ -158,11 +151,10 @@ void Reader::maybe_start_over(Partition& partition) const {
 
 void Reader::ask_offset(std::uint32_t partition, std::uint32_t broker) {
     bool const asks_start = partitions_[partition].seeks && !partitions_[partition].asks_end;
-    RequestTag const tag =
-        offset_tag(next_correlation(), config_.versions.list_offsets, partition,
-                   asks_start ? protocol::timestamp_earliest : protocol::timestamp_latest);
     partitions_[partition].asked = true;
-    Client::send(broker, tag, config_.request_timeout, offset_request(tag, topics_));
+    list_offsets(broker, partition,
+                 asks_start ? protocol::timestamp_earliest : protocol::timestamp_latest,
+                 config_.request_timeout);
 }
 
 std::int32_t Reader::draw_epoch(const Partition& partition) {
@@ -179,10 +171,7 @@ std::int32_t Reader::draw_epoch(const Partition& partition) {
 }
 
 RequestTag Reader::fetch_tag(std::uint32_t first, std::uint32_t broker) {
-    RequestTag tag;
-    tag.kind = RequestKind::fetch;
-    tag.correlation_id = next_correlation();
-    tag.version = config_.versions.fetch;
+    RequestTag tag = next_tag(RequestKind::fetch, config_.versions.fetch);
     tag.partition = first;
     tag.fetch_offset = partitions_[first].position;
     tag.named_epoch = draw_epoch(partitions_[first]);
@@ -223,8 +212,7 @@ void Reader::ask_records(std::uint32_t partition, std::uint32_t broker) {
         part.current_leader_epoch = of.named_epoch;
         part.max_bytes = habits_.fetch_bytes;
     });
-    Bytes frame;
-    protocol::append_request(frame, info_of(tag), request);
+    Bytes frame = frame_of(tag, request);
     for_each_part(tag, [&](const RequestTag& of, std::size_t) {
         Partition& asked = partitions_[of.partition];
         if (waits) {

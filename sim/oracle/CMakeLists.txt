@@ -6,7 +6,7 @@ brokersim_library(brokersim_oracle brokersim::oracle
             groups/commit_ledger.cpp groups/expiry_rules.cpp
             groups/generation_rules.cpp groups/group_answers.cpp
             groups/group_call.cpp groups/group_checks.cpp groups/group_view.cpp
-            groups/rebalance_rules.cpp groups/resumed_groups.cpp groups/rewrite_rule.cpp
+            groups/rebalance_rules.cpp groups/resumed_groups.cpp
             model/leader_lineage.cpp post_mortem/first_difference.cpp
             post_mortem/wrong_answer.cpp
     LINK brokersim::clients broker::server)

@@ -161,8 +161,10 @@ Flaw publish_body(Stream& stream, const AtBroker& at, const RequestTag& request,
 
 }  // namespace
 
-void publish_response(Stream& stream, const AtBroker& at, const RequestTag& request,
-                      ByteSpan payload) {
+const DecodedResponse& EventStream::on_response(std::uint32_t node, const broker::Node& broker,
+                                                const RequestTag& request, ByteSpan payload) {
+    Stream& stream = *stream_;
+    AtBroker const at{node, broker, stream.now};
     stream.response.stored = 0;
     stream.response.has_records = false;
     stream.response.promises.clear();
@@ -171,6 +173,7 @@ void publish_response(Stream& stream, const AtBroker& at, const RequestTag& requ
                           ? publish_body(stream, at, request, frame->body)
                           : Flaw::out_of_order;
     stream.publish(Answered{at, request, payload, flaw});
+    return stream.response;
 }
 
 }  // namespace brokersim

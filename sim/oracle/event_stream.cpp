@@ -33,22 +33,6 @@ void EventStream::on_request(RequestTag& request) const {
     });
 }
 
-const std::vector<PartitionId>& EventStream::on_step(std::uint32_t node, const broker::Node& broker,
-                                                     const BrokerStep& step) {
-    publish_step(*stream_, node, broker, step);
-    return stream_->replaced;
-}
-
-void EventStream::on_datagram(std::uint32_t node, ByteSpan datagram) {
-    publish_datagram(*stream_, node, datagram);
-}
-
-const DecodedResponse& EventStream::on_response(std::uint32_t node, const broker::Node& broker,
-                                                const RequestTag& request, ByteSpan payload) {
-    publish_response(*stream_, {node, broker, stream_->now}, request, payload);
-    return stream_->response;
-}
-
 void EventStream::on_down(std::uint32_t node) {
     for (PartitionModel& partition : stream_->model.partitions) {
         partition.forget(node);

@@ -98,8 +98,10 @@ void publish_notices(Stream& stream, std::uint32_t node, ByteSpan datagram) {
 
 }  // namespace
 
-[[gnu::flatten]] void publish_step(Stream& stream, std::uint32_t node, const broker::Node& broker,
-                                   const BrokerStep& step) {
+[[gnu::flatten]] const std::vector<PartitionId>& EventStream::on_step(std::uint32_t node,
+                                                                      const broker::Node& broker,
+                                                                      const BrokerStep& step) {
+    Stream& stream = *stream_;
     stream.now = step.clock.monotonic;
     stream.replaced.clear();
     AtBroker const at{node, broker, stream.now};
@@ -127,9 +129,11 @@ void publish_notices(Stream& stream, std::uint32_t node, ByteSpan datagram) {
     for (PartitionId const partition : stream.replaced) {
         stream.publish(HistoryReplaced{partition});
     }
+    return stream.replaced;
 }
 
-void publish_datagram(Stream& stream, std::uint32_t node, ByteSpan datagram) {
+void EventStream::on_datagram(std::uint32_t node, ByteSpan datagram) {
+    Stream& stream = *stream_;
     if (broker::is_notice(datagram)) {
         publish_notices(stream, node, datagram);
         return;

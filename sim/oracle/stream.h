@@ -28,14 +28,7 @@ struct Stream : AllCheckers {
     DecodedResponse response;
 };
 
-// step_events.cpp
-void publish_step(Stream& stream, std::uint32_t node, const broker::Node& broker,
-                  const BrokerStep& step);
-void publish_datagram(Stream& stream, std::uint32_t node, ByteSpan datagram);
 // fact_events.cpp
 void publish_facts(Stream& stream, const AtBroker& at, const BrokerStep& step);
-// answer_events.cpp
-void publish_response(Stream& stream, const AtBroker& at, const RequestTag& request,
-                      ByteSpan payload);
 
 }  // namespace brokersim

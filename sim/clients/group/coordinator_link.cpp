@@ -34,10 +34,7 @@ bool CoordinatorLink::handle_passing(KafkaError error) {
 }
 
 RequestTag CoordinatorLink::next_tag(ApiKey api) {
-    RequestTag tag;
-    tag.kind = RequestKind::group;
-    tag.correlation_id = next_correlation();
-    tag.version = version_of(api);
+    RequestTag tag = Client::next_tag(RequestKind::group, version_of(api));
     tag.may_wait = api != ApiKey::find_coordinator && api != ApiKey::heartbeat;
     return tag;
 }

@@ -4,7 +4,6 @@
 #include "broker_core/protocol/frame.h"
 #include "broker_core/protocol/list_offsets.h"
 #include "sim/clients/error_meaning.h"
-#include "sim/clients/offset_request.h"
 #include "sim/clients/request_parts.h"
 
 #include <algorithm>
@@ -137,10 +136,7 @@ void Fetcher::work() {
 }
 
 void Fetcher::send_fetch(std::uint32_t broker, const std::vector<std::uint32_t>& partitions) {
-    RequestTag tag;
-    tag.kind = RequestKind::fetch;
-    tag.correlation_id = next_correlation();
-    tag.version = config_.versions.fetch;
+    RequestTag tag = next_tag(RequestKind::fetch, config_.versions.fetch);
     name_parts(tag, partitions.size(), [&](RequestTag& part, std::size_t place) {
         Partition& state = partitions_.at(partitions[place]);
         state.request = part.correlation_id;
@@ -157,18 +153,16 @@ void Fetcher::send_fetch(std::uint32_t broker, const std::vector<std::uint32_t>&
         part.fetch_offset = broker::Offset{of.fetch_offset};
         part.max_bytes = fetch_bytes_;
     });
-    Bytes frame;
-    protocol::append_request(frame, {tag.version, tag.correlation_id, std::nullopt}, request);
+    Bytes frame = frame_of(tag, request);
     is_fetching_[broker] = true;
     send(broker, tag, config_.request_timeout + long_poll, std::move(frame));
 }
 
 void Fetcher::send_reset(std::uint32_t broker, std::uint32_t partition) {
-    RequestTag const tag = offset_tag(
-        next_correlation(), config_.versions.list_offsets, partition,
-        reset_ == OffsetReset::latest ? protocol::timestamp_latest : protocol::timestamp_earliest);
-    partitions_.at(partition).request = tag.correlation_id;
-    send(broker, tag, config_.request_timeout + long_poll, offset_request(tag, topics_));
+    partitions_.at(partition).request = list_offsets(
+        broker, partition,
+        reset_ == OffsetReset::latest ? protocol::timestamp_latest : protocol::timestamp_earliest,
+        config_.request_timeout + long_poll);
 }
 
 Fetcher::Partition* Fetcher::end_request(const RequestTag& tag) {

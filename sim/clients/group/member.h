@@ -4,7 +4,7 @@
 // closed a session timeout later. If the newest one is fenced, the machine starts another.
 #pragma once
 
-#include "sim/clients/endpoint.h"
+#include "sim/clients/client.h"
 #include "sim/clients/group/consumer.h"
 
 #include <cstdint>

@@ -1,13 +1,16 @@
 // Keeps a view of each coordinator, and the requests that it has not answered.
 #include "sim/oracle/groups/group_checks.h"
 
+#include "broker_core/broker/node.h"
+#include "broker_core/groups/coordinator.h"
 #include "sim/clients/group/member_offsets.h"
 #include "sim/oracle/groups/group_answers.h"
-#include "sim/oracle/groups/rewrite_rule.h"
+#include "sim/rules/violation.h"
 
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <cstdint>
 #include <utility>
 
 namespace brokersim {
@@ -25,6 +28,48 @@ KafkaError first_error(const Response& response) {
         return response.groups.empty() ? KafkaError::none : response.groups[0].error;
     } else {
         return error_of(&response).value_or(KafkaError::none);
+    }
+}
+
+/// Checks G3.dropped whenever a coordinator deletes the oldest records of its log: the records that
+/// remain still add up to its offsets, and hold a generation of each stable group.
+///
+/// Otherwise the loss would show only after a change of coordinator, and only if no commit came
+/// first. The check is left out if the replica no longer has all those records in memory.
+void check_rewrite(std::uint32_t node, const broker::groups::Coordinator& coordinator,
+                   const broker::Replica& replica, Violations& violations) {
+    const broker::raft::Log& log = replica.raft().log();
+    broker::groups::OffsetTable offsets;
+    broker::groups::GenerationTable generations{UINT64_MAX};
+    for (broker::LogIndex index = log.first_index(); index <= replica.raft().commit(); ++index) {
+        const broker::raft::Entry& entry = log.at(index);
+        if (entry.control || replica.offsets().end_of(index) <= replica.records().log_start()) {
+            continue;
+        }
+        if (!log.is_whole(index)) {
+            return;
+        }
+        offsets.apply(broker::partition::RecordBatchView{entry.payload});
+        generations.load(broker::partition::RecordBatchView{entry.payload});
+    }
+    auto const report = [&](const std::string& group, const char* what) {
+        violations.add("G3.dropped", node, [&] {
+            return fmt::format(
+                "n{} deleted its log of offsets below {}, and with it {} of group {}", node,
+                replica.records().log_start().value(), what, group);
+        });
+    };
+    violations.checked(Rule::g3);
+    for (const auto& [name, committed] : coordinator.offsets().groups()) {
+        if (const auto* const kept = offsets.find(name); kept == nullptr || *kept != committed) {
+            report(name, "an offset");
+        }
+    }
+    auto const kept = generations.generations();
+    for (const auto& [name, group] : coordinator.groups()) {
+        if (group.state() == broker::groups::GroupState::stable && !kept.contains(name)) {
+            report(name, "the generation");
+        }
     }
 }
 
