@@ -1,5 +1,6 @@
 # In the order of dependencies (tests/house/includes.py).
 add_subdirectory(terms)
+add_subdirectory(document)
 add_subdirectory(history)
 add_subdirectory(judge)
 add_subdirectory(import)

@@ -28,7 +28,7 @@ struct RequestTag;
 namespace reports {
 class History;
 struct Moment;
-struct Rung;
+using Rung = Moment;
 struct TracedMessage;
 }  // namespace reports
 

@@ -80,18 +80,17 @@ struct GroupFocus {
 
 struct Diagnosis {
     std::string cause = "other";
-    std::string context = "none";
-    std::string fault;  // id of the fault that `context` describes; empty: none
+    std::string fault;  // id of the fault that the signature names; empty: none
     std::string signature;
     /// Indexes of the affected messages; the report explains the first.
     std::vector<std::uint32_t> messages;
     std::uint64_t event = 0;  // event of the violation or of the loss
     std::int64_t time_ns = 0;
-    std::string why;  // the cause in one sentence (cause_sentence()); empty unless requested
+    std::string why;  // the cause in one sentence (cause_sentence()); empty: none is known
     /// Whether `messages` merely passed through the broker when the rule broke, and are not what
     /// the rule is about.
     bool bystanders = false;
-    /// What the broker was doing when the rule broke: see circumstances().
+    /// What the broker was doing when the rule broke, and which fault came last.
     std::string circumstances;
     std::string last_changes;  // the text of changes_before_failure()
     /// The broker's probable mistake as "NAME: description"; empty if the analysis after the run
@@ -109,36 +108,35 @@ struct Diagnosis {
     std::optional<NeededFaults> needed{};  // only on request
 };
 
-/// "needs 1 of 14 faults:", and a line for each. Every line begins with `indent`.
-std::string needed_text(const NeededFaults& needed, std::string_view indent);
-
-/// Removes the fault from the signature, for a failure that also occurs without faults of that
-/// kind.
-void leave_out_fault(Diagnosis& diagnosis, const Failure& failure);
+/// Sets the signature, and the fault that it names; nullptr: the failure needs none.
+void attribute(Diagnosis& diagnosis, const Failure& failure, const Fault* fault);
 
 /// An explanation examines at most this many affected messages, since collecting the stations of
 /// each one scans the whole timeline.
 inline constexpr std::size_t explained_messages_max = 500;
 
-/// Whether the violation may be about the message that passes a station in `rung`. If the violation
-/// names a log entry, `rung` must be the append of that entry; otherwise it must have the
-/// violation's event and broker.
-bool concerns(const Failure& failure, const Rung& rung);
+/// Whether the violation may be about the messages of a station. If the violation names a log
+/// entry, that must be the append of this entry; otherwise it must have its event and broker.
+bool concerns(const Failure& failure, const Moment& moment);
 /// The messages that the judge's anomalies name, ordered by anomaly code.
 std::vector<std::uint32_t> judged_messages(const Timeline& timeline, const Judgement& judgement);
 
-/// The newest request whose message was never acknowledged. for_each_rung(visit) must call `visit`
-/// for every Rung of the run, in order.
-template <class ForEachRung>
-std::optional<Rung> newest_unanswered(std::size_t messages, const ForEachRung& for_each_rung) {
+/// The newest request whose message was never acknowledged. for_each_moment(visit) must call
+/// `visit` for every moment of the run, in order.
+template <class ForEachMoment>
+std::optional<Rung> newest_unanswered(std::size_t messages, const ForEachMoment& for_each_moment) {
     std::vector<bool> answered(messages, false);
-    for_each_rung([&](const Rung& rung) {
-        answered[rung.message] = answered[rung.message] || rung.step == Step::acked;
+    for_each_moment([&](const Moment& moment) {
+        for (std::uint32_t const message : moment.messages()) {
+            answered[message] = answered[message] || moment.change == Change::acked;
+        }
     });
     std::optional<Rung> newest;
-    for_each_rung([&](const Rung& rung) {
-        if (rung.step == Step::sent && !answered[rung.message]) {
-            newest = rung;
+    for_each_moment([&](const Moment& moment) {
+        for (std::uint32_t const message : moment.messages()) {
+            if (moment.change == Change::sent && !answered[message]) {
+                newest = moment.of(message);
+            }
         }
     });
     return newest;

@@ -3,6 +3,7 @@
 
 #include "reports/diagnosis/diagnosis.h"
 #include "reports/diagnosis/timeline.h"
+#include "reports/document/document.h"
 #include "reports/finding.h"
 
 #include <cstdint>
@@ -14,6 +15,9 @@ namespace brokersim::reports {
 /// station that was never passed has a line with "never". For a message that is in the log more
 /// than once, prints the ladder of each copy and the first station at which they diverge.
 std::string ladder_text(const Timeline& timeline, std::uint32_t message);
+
+/// What is known of the cause of a failure, for the console, the explanation and the page.
+void write_cause(Document& document, const Diagnosis& diagnosis);
 
 /// The last few changes up to the first violated rule, without the violation's details. Empty if no
 /// rule was violated.

@@ -1,4 +1,4 @@
-// Prints and charts how the failure rate depends on the event after which a run is re-randomised.
+// Prints how the failure rate depends on the event after which a run is re-randomised.
 #include "reports/diagnosis/futures.h"
 
 #include "reports/diagnosis/timeline.h"
@@ -84,47 +84,6 @@ std::string futures_json(const FutureCurve& curve) {
                        R"("unjudged":{},"finished":{}}})",
                        json_quoted(curve.failure), fmt::join(points, ","), rise, curve.unjudged,
                        !curve.is_stopped);
-}
-
-std::string futures_chart(const FutureCurve& curve) {
-    constexpr std::uint64_t width = 1'000;
-    constexpr std::uint64_t height = 145;
-    constexpr std::uint64_t left = 50;
-    std::uint64_t const last =
-        curve.points.empty() ? 1 : std::max<std::uint64_t>(curve.points.back().event, 1);
-    std::string line;
-    std::string points;
-    for (std::size_t i = 0; i < curve.points.size(); ++i) {
-        const FuturesAfter& point = curve.points[i];
-        std::uint64_t const x = left + point.event * (width - left - 20) / last;
-        std::uint64_t const y = 10 + (100 - point.percent());
-        line += fmt::format("{},{} ", x, y);
-        bool const decides = i == curve.step && i > 0;
-        points += fmt::format(
-            "<a href=\"#event={0}\"><circle class=\"station\" cx=\"{1}\" cy=\"{2}\" r=\"{3}\">"
-            "<title>after event {0}, {4}: {5} %</title></circle></a>\n",
-            point.event, x, y, decides ? 7 : 4, seconds_text(point.time_ns), point.percent());
-        if (decides) {
-            points += fmt::format("<text class=\"bad-text\" x=\"{}\" y=\"{}\">event {}</text>\n",
-                                  x > width / 2 ? x - 90 : x + 10, y + 20, point.event);
-        }
-    }
-    constexpr std::uint64_t label_width = 150;
-    std::uint64_t free_from = 0;
-    for (const FuturesAfter& point : curve.points) {
-        std::uint64_t const x = left + point.event * (width - left - 20) / last;
-        if (x >= free_from && x + label_width <= width) {
-            points += fmt::format("<text class=\"soft\" x=\"{}\" y=\"140\">event {}, {}</text>\n",
-                                  x, point.event, seconds_text(point.time_ns));
-            free_from = x + label_width;
-        }
-    }
-    return fmt::format(
-        "<div class=\"wide\"><svg viewBox=\"0 0 {} {}\" role=\"img\" aria-label=\"share of futures "
-        "in which the failure happens, over events\">\n<text class=\"soft\" x=\"4\" "
-        "y=\"16\">100 %</text><text class=\"soft\" x=\"4\" y=\"113\">0 %</text>\n"
-        "<polyline class=\"commit\" points=\"{}\"/>\n{}</svg></div>\n",
-        width, height, line, points);
 }
 
 }  // namespace brokersim::reports

@@ -1,5 +1,5 @@
 // Futures: how often a failure recurs if a run is replayed up to an event and continued with fresh
-// random choices. Each such continuation is a "future". Data, text and chart.
+// random choices. Each such continuation is a "future". Data and text.
 #pragma once
 
 #include <cstddef>
@@ -46,8 +46,5 @@ std::string futures_sentence(const FutureCurve& curve);
 
 /// The curve as one line of JSON.
 std::string futures_json(const FutureCurve& curve);
-
-/// An SVG element; its points link to their events in the picture of the run.
-std::string futures_chart(const FutureCurve& curve);
 
 }  // namespace brokersim::reports

@@ -3,6 +3,7 @@
 
 #include "broker_core/base/append_text.h"
 #include "reports/check.h"
+#include "reports/diagnosis/ladder.h"
 
 #include <fmt/format.h>
 
@@ -126,8 +127,10 @@ std::vector<Row> cluster_rows(const Timeline& timeline, const std::string& group
     std::vector<Row> rows;
     std::uint32_t coordinator = 0;
     for (const Moment& moment : timeline.moments) {
-        Row row{moment.event, moment.time_ns,
-                moment.node == 0 ? "" : fmt::format("n{}", moment.node), ""};
+        if (!is_told(moment.change)) {
+            continue;
+        }
+        Row row{moment.event, moment.time_ns, timeline.place_of({.node = moment.node}), ""};
         if (is_coordinator_change(timeline, moment)) {
             bool const leads = moment.change == Change::became_leader;
             coordinator = leads ? moment.node : coordinator;
@@ -138,13 +141,14 @@ std::vector<Row> cluster_rows(const Timeline& timeline, const std::string& group
                 moment.change == Change::stopped ? "the coordinator stops" : "the coordinator dies";
             coordinator = 0;
         } else if (moment.change == Change::fault_began &&
-                   touches(timeline.faults[moment.fault], group, coordinator)) {
-            const Fault& fault = timeline.faults[moment.fault];
+                   touches(timeline.faults[moment.item], group, coordinator)) {
+            const Fault& fault = timeline.faults[moment.item];
             row.who = "";
             row.what = fmt::format("FAULT {} ({}) begins{}{}", fault.id, fault.kind,
                                    fault.target.empty() ? "" : " on ", fault.target);
         } else if (moment.change == Change::violation) {
-            row.what = "VIOLATED " + moment.text.substr(0, moment.text.find(':'));
+            std::string const words = timeline.words_of(moment);
+            row.what = words.substr(0, words.find(':'));
         }
         if (!row.what.empty()) {
             rows.push_back(std::move(row));
@@ -273,21 +277,6 @@ void cite_consequence(const Timeline& timeline, const Finding& note, GroupFocus&
     }
 }
 
-/// The index of the longest name that `text` contains after `prefix`.
-template <class Rows, class Name>
-std::optional<std::uint32_t> named_in(std::string_view text, std::string_view prefix,
-                                      const Rows& rows, Name name) {
-    std::optional<std::uint32_t> found;
-    for (std::uint32_t i = 0; i < rows.size(); ++i) {
-        const std::string& wanted = rows[i].*name;
-        if (text.find(std::string{prefix} + wanted) != std::string_view::npos &&
-            (!found || wanted.size() > (rows[*found].*name).size())) {
-            found = i;
-        }
-    }
-    return found;
-}
-
 }  // namespace
 
 std::string step_text(const Timeline& timeline, const GroupStep& step) {
@@ -300,8 +289,7 @@ std::optional<GroupFocus> focus_of(const Timeline& timeline, const Finding& find
         return std::nullopt;
     }
     GroupFocus focus{.group = group->values.front().text,
-                     .partition = named_in(finding.field("key")->values.front().text, "",
-                                           timeline.partitions, &Partition::label),
+                     .partition = timeline.partition_in(finding.field("key")->values.front().text),
                      .is_about_offsets = finding.field("generation") == nullptr};
     for (std::string_view const name : {"op", "acknowledged", "other_op", "newer_op"}) {
         if (const Field* const field = finding.field(name)) {
@@ -330,12 +318,16 @@ std::optional<GroupFocus> focus_of(const Timeline& timeline, const Failure& fail
         return std::nullopt;
     }
     // A rule names its group and partition only in its text.
-    std::uint32_t const client =
-        named_in(failure.text, "group ", timeline.group_clients, &GroupClient::group).value_or(0);
+    std::string_view named;  // the longest name, since one may contain another
+    for (const GroupClient& client : timeline.group_clients) {
+        if (client.group.size() > named.size() && failure.text.contains("group " + client.group)) {
+            named = client.group;
+        }
+    }
     bool const is_stuck = failure.stuck_event > 0;
     return GroupFocus{
-        .group = timeline.group_clients[client].group,
-        .partition = named_in(failure.text, "", timeline.partitions, &Partition::label),
+        .group = named.empty() ? timeline.group_clients.front().group : std::string{named},
+        .partition = timeline.partition_in(failure.text),
         .event = is_stuck ? failure.stuck_event : failure.event,
         .time_ns = is_stuck ? failure.stuck_ns : failure.time_ns,
         .is_about_offsets = failure.violated == "G3"};
@@ -390,10 +382,9 @@ std::string application_stories(const Timeline& timeline, const Judgement& judge
 }
 
 std::string deliveries_text(const Timeline& timeline, std::uint32_t message) {
-    auto const ack = std::ranges::find_if(timeline.rungs, [&](const Rung& rung) {
-        return rung.message == message && rung.offset >= 0;
-    });
-    if (ack == timeline.rungs.end()) {
+    Ladder const ladder{timeline, message};
+    auto const ack = std::ranges::find_if(ladder.all, [](auto& rung) { return rung.offset >= 0; });
+    if (ack == ladder.all.end()) {
         return "";
     }
     struct Deliveries {

@@ -4,65 +4,55 @@
 
 #include "reports/diagnosis/timeline.h"
 
-#include <cstdint>
-#include <optional>
-#include <utility>
-#include <vector>
-
 namespace brokersim::reports {
 
-/// One copy of the message: an entry (index, term) of the partition's log.
-struct Copy {
-    std::uint64_t index = 0;
-    std::uint64_t term = 0;
-    std::vector<Rung> rungs;  // the stations that this entry passed, ascending by event
-
-    /// The first record that `node` passed `step` with this copy, or nullptr; node 0: any broker.
-    [[nodiscard]] const Rung* first(Step step, std::uint32_t node = 0) const;
-    /// The number of brokers that passed `step` at or before `event`.
-    [[nodiscard]] std::uint32_t brokers(Step step, std::uint64_t event) const;
-    /// Like brokers(), but without the brokers that had truncated or lost the copy by `event`.
-    [[nodiscard]] std::uint32_t holders(Step step, std::uint64_t event) const;
+/// Stations of one message, ascending by event.
+struct Rungs : std::vector<Rung> {
+    /// The first time that `node` passed the station, or nullptr; node 0: any broker.
+    [[nodiscard]] const Rung* first(Change station, std::uint32_t node = 0) const;
+    /// The number of brokers that passed the station at or before `event`.
+    [[nodiscard]] std::size_t brokers(Change station, std::uint64_t event = UINT64_MAX) const;
+    /// Like brokers(), but without those that had truncated or lost the message by `event`.
+    [[nodiscard]] std::size_t holders(Change station, std::uint64_t event) const;
 };
 
+/// The causes are those of signatures (docs/glossary.md); empty: the stations show none.
 struct Ladder {
-    std::uint32_t message = 0;
-    /// Stations of requests and answers: sent, received, admitted, ack_sent, acked.
-    std::vector<Rung> requests;
-    std::vector<Copy> copies;  // in the order of their first append
+    Ladder(const Timeline& of, std::uint32_t traced);
 
-    [[nodiscard]] const Rung* first(Step step) const;
+    const Timeline& timeline;
+    std::uint32_t message;
+    Rungs all;
+    Rungs requests;  // of requests and answers: sent, received, admitted, ack_sent, acked
+    /// The stations of each entry that held the message, in the order of their first append.
+    std::vector<Rungs> copies;
+
     /// The first ack that a broker sent; nullptr if there was none.
-    [[nodiscard]] const Rung* first_ack() const { return first(Step::ack_sent); }
+    [[nodiscard]] const Rung* first_ack() const { return requests.first(Change::ack_sent); }
+    /// For each copy, its first truncation and its first loss.
+    [[nodiscard]] std::vector<Rung> losses() const;
+    [[nodiscard]] const Partition& partition() const {
+        return timeline.partitions[timeline.messages[message].partition];
+    }
+    /// The last station of a request before the log that the run shows.
+    [[nodiscard]] Change admission() const {
+        return timeline.shows(Change::admitted) ? Change::admitted : Change::received;
+    }
+    [[nodiscard]] std::ptrdiff_t admissions() const {
+        return std::ranges::count(requests, admission(), &Rung::change);
+    }
+    /// The first two appends that put the message twice into one log. nullopt if each broker that
+    /// appended it again had lost, or never received, the earlier copies.
+    [[nodiscard]] std::optional<std::pair<Rung, Rung>> duplicate() const;
+
+    /// The first station that was missing at the first ack, or, without an ack, at event `until`.
+    [[nodiscard]] std::string_view cause_of_loss(std::uint64_t until) const;
+    /// Why broker `node`, which once had the message's entry, lacks it on disk at event `until`.
+    [[nodiscard]] std::string_view cause_of_absence(std::uint32_t node, std::uint64_t until) const;
+    /// Why the message is in the log more than once.
+    [[nodiscard]] std::string_view cause_of_copies() const {
+        return copies.size() <= 1 ? "" : admissions() > 1 ? "dedup_lost" : "written_twice";
+    }
 };
-
-/// The first two appends that put the message twice into one log. nullopt if each broker that
-/// appended it again had lost, or never received, the earlier copies.
-std::optional<std::pair<Rung, Rung>> find_duplicate(const Ladder& ladder);
-
-Ladder build_ladder(const Timeline& timeline, std::uint32_t message);
-
-/// What went wrong with a message, judged by the stations that it had passed at its first ack or,
-/// without an ack, at the end of the run.
-enum class Cause : std::uint8_t {
-    none,                    // no station is missing
-    never_written,           // acknowledged, but no broker ever wrote it
-    acked_unsynced,          // acknowledged before a quorum had it durable
-    acked_uncommitted,       // acknowledged before it was committed
-    truncated_after_commit,  // committed, then truncated
-    lost_on_disk,            // committed and durable, then lost
-    written_twice,           // admitted once, appended more than once
-    dedup_lost,              // admitted more than once: a retry was not recognised
-};
-std::string_view name_of(Cause cause);
-
-/// The first station that was missing at the first ack, or, without an ack, at event `until`.
-Cause cause_of_loss(const Timeline& timeline, const Ladder& ladder, std::uint64_t until);
-/// Why broker `node`, which once had the message's entry, lacks it on disk at event `until`.
-Cause cause_of_absence(const Ladder& ladder, std::uint32_t node, std::uint64_t until);
-/// The last station of a request before the log that the run shows.
-Step step_of_admission(const Timeline& timeline);
-/// Why the message is in the log more than once.
-Cause cause_of_copies(const Timeline& timeline, const Ladder& ladder);
 
 }  // namespace brokersim::reports

@@ -1,241 +1,145 @@
 // Prints the state of every broker, line by line.
 #include "reports/diagnosis/lanes.h"
 
-#include "broker_core/base/append_text.h"
 #include "reports/diagnosis/group_explanation.h"
 
 #include <fmt/core.h>
-#include <fmt/format.h>
 
-#include <algorithm>
+#include <set>
 
 namespace brokersim::reports {
 namespace {
 
+/// One broker after the moments so far.
 struct Lane {
-    bool up = false;
-    bool serving = false;
-    std::uint32_t leads = 0;  // number of partitions that the broker leads
-    std::uint32_t paused = 0;
-    std::uint32_t cut = 0;
-    // The numbers of active disk, network and clock faults, under which the broker keeps running.
-    std::uint32_t disk = 0;
-    std::uint32_t network = 0;
-    std::uint32_t clock = 0;
+    bool is_up = false;
+    bool serves = false;
+    std::set<std::uint32_t> leads;                   // partitions
+    std::map<char, std::set<std::uint32_t>> faults;  // the active ones, by their sign
 
-    void begin(bool now_up) {
-        up = now_up;
-        serving = false;
-        leads = 0;
+    [[nodiscard]] bool has(char sign) const {
+        return faults.contains(sign) && !faults.at(sign).empty();
     }
-
-    /// The counter that tracks this kind of fault; nullptr if there is none, as for a crash, which
-    /// the broker's state shows.
-    std::uint32_t* count_of(const Fault& fault) {
-        return fault.kind == "pause" || fault.kind == "suspend" ? &paused
-               : fault.kind == "partition"                      ? &cut
-               : fault.group == "disk"                          ? &disk
-               : fault.group == "network"                       ? &network
-               : fault.group == "clock"                         ? &clock
-                                                                : nullptr;
+    [[nodiscard]] char state_sign() const {
+        return !is_up           ? '#'
+               : has('=')       ? '='
+               : has('~')       ? '~'
+               : !leads.empty() ? '/'
+               : serves         ? '\\'
+                                : '^';
     }
-
-    [[nodiscard]] char fault_symbol() const {
-        int const kinds = (disk > 0 ? 1 : 0) + (network > 0 ? 1 : 0) + (clock > 0 ? 1 : 0);
-        return kinds > 1 ? '*' : disk > 0 ? 'd' : network > 0 ? 'n' : clock > 0 ? 'c' : ' ';
-    }
-
-    [[nodiscard]] char symbol() const {
-        if (!up) {
-            return '#';
+    [[nodiscard]] char fault_sign() const {
+        char sign = ' ';
+        for (char const kind : {'d', 'n', 'c'}) {
+            sign = !has(kind) ? sign : sign == ' ' ? kind : '*';
         }
-        if (paused > 0) {
-            return '=';
-        }
-        if (cut > 0) {
-            return '~';
-        }
-        if (leads > 0) {
-            return '/';
-        }
-        return serving ? '\\' : '^';
+        return sign;
     }
 };
 
-class Lanes {
-public:
-    Lanes(const Timeline& timeline, const LaneFilter& filter)
-        : timeline_{timeline}, filter_{filter}, lanes_(timeline.brokers) {}
+/// A blank for a fault that the state of its broker shows, such as a crash.
+char sign_of(const Fault& fault) {
+    bool const has_own =
+        fault.group == "disk" || fault.group == "network" || fault.group == "clock";
+    return fault.kind == "pause" || fault.kind == "suspend" ? '='
+           : fault.kind == "partition"                      ? '~'
+           : has_own                                        ? fault.group.front()
+                                                            : ' ';
+}
 
-    std::string text() {
-        text_ = fmt::format("{:>8}  {:>12}  {:<4} {:<{}}  {:>4}  {:<20} {}\n", "event", "time",
-                            "ev", "lanes", width(), "term", "commit/sync/append", "note");
-        for (const Moment& moment : timeline_.moments) {
-            steps_until(moment.event);
-            on_moment(moment);
-        }
-        steps_until(std::numeric_limits<std::uint64_t>::max());
-        return text_;
-    }
-
-private:
-    [[nodiscard]] std::size_t width() const { return std::max(5U, 2 * timeline_.brokers + 1); }
-
-    void row(std::uint64_t event, std::int64_t time_ns, std::string_view mark, std::uint64_t term,
-             const std::string& triple, std::string_view note) {
-        std::string lanes;
-        std::string fault_symbols;
-        for (const Lane& lane : lanes_) {
-            lanes += lane.symbol();
-            fault_symbols += lane.fault_symbol();
-        }
-        lanes += " " + fault_symbols;
-        broker::append_text(text_, "{:>8}  {:>12}  {:<4} {:<{}}  {:>4}  {:<20} {}\n", event,
-                            seconds_text(time_ns), mark, lanes, width(),
-                            term == 0 ? "" : fmt::format("{}", term), triple, note);
-    }
-
-    [[nodiscard]] bool wanted(std::uint64_t event, std::uint32_t node) const {
-        return event >= filter_.from && event <= filter_.to &&
-               (filter_.node == 0 || filter_.node == node);
-    }
-
-    /// Prints the steps of groups and the stations of messages up to an event.
-    void steps_until(std::uint64_t event) {
-        const std::vector<GroupStep>& steps = timeline_.group_steps;
-        for (; next_step_ < steps.size() && steps[next_step_].event <= event; ++next_step_) {
-            const GroupStep& step = steps[next_step_];
-            rungs_until(step.event);
-            if (!step.is_routine && !filter_.only_messages && wanted(step.event, 0)) {
-                row(step.event, step.time_ns, "grp", 0, "",
-                    timeline_.group_clients[step.client].name + ": " + step_text(timeline_, step));
-            }
-        }
-        rungs_until(event);
-    }
-
-    void rungs_until(std::uint64_t event) {
-        const std::vector<Rung>& rungs = timeline_.rungs;
-        for (; next_rung_ < rungs.size() && rungs[next_rung_].event <= event; ++next_rung_) {
-            const Rung& rung = rungs[next_rung_];
-            bool const of_message = std::find(filter_.messages.begin(), filter_.messages.end(),
-                                              rung.message) != filter_.messages.end();
-            if (!of_message || !wanted(rung.event, rung.node)) {
-                continue;
-            }
-            std::string const where =
-                rung.node == 0
-                    ? fmt::format("producer-{}", timeline_.messages[rung.message].producer)
-                    : fmt::format("n{}/{}", rung.node, rung.incarnation);
-            row(rung.event, rung.time_ns, rung.step == Step::synced ? "$" : "msg", rung.term,
-                rung.index == 0 ? "" : fmt::format("entry {}", rung.index),
-                fmt::format("{} {} {}", timeline_.message_text(rung.message), name_of(rung.step),
-                            where));
-        }
-    }
-
-    void on_moment(const Moment& moment) {
-        Lane none;
-        Lane& lane = moment.node == 0 ? none : lanes_[moment.node - 1];
-        std::string note;
-        std::string_view mark = "";
-        switch (moment.change) {
-            case Change::phase:
-                note = "-- " + moment.text;
-                break;
-            case Change::started:
-                lane.begin(true);
-                mark = "up";
-                note = "starts";
-                break;
-            case Change::start_failed:
-                lane.up = false;
-                mark = "!";
-                note = "could not start";
-                break;
-            case Change::crashed:
-            case Change::lost_power:
-            case Change::stopped:
-            case Change::broke: {
-                lane.begin(false);
-                lane.paused = 0;
-                constexpr std::string_view notes[] = {"process dies", "power lost", "stopped",
-                                                      "stops after an error"};
-                mark = moment.change == Change::stopped ? "dn" : "!";
-                note = notes[static_cast<std::size_t>(moment.change) -
-                             static_cast<std::size_t>(Change::crashed)];
-                break;
-            }
-            case Change::became_leader:
-                ++lane.leads;
-                mark = "el";
-                note = "leads " + timeline_.partitions[moment.partition].label;
-                break;
-            case Change::stepped_down:
-                lane.leads -= lane.leads > 0 ? 1 : 0;
-                mark = "el";
-                note = "follows in " + timeline_.partitions[moment.partition].label;
-                break;
-            case Change::serving:
-                lane.serving = true;
-                mark = "ok";
-                note = "recovered " + timeline_.partitions[moment.partition].label;
-                break;
-            case Change::deleted:
-                note = "deleted " + timeline_.partitions[moment.partition].label;
-                break;
-            case Change::opened:
-            case Change::committed:
-                return;
-            case Change::fault_began:
-            case Change::fault_ended:
-                mark = on_fault(moment);
-                note = fmt::format("fault {} ({}) {}", timeline_.faults[moment.fault].id,
-                                   timeline_.faults[moment.fault].kind,
-                                   moment.change == Change::fault_began ? "begins" : "ends");
-                break;
-            case Change::violation:
-                mark = "X";
-                note = "VIOLATED " + moment.text;
-                break;
-        }
-        if (filter_.only_messages || !wanted(moment.event, moment.node)) {
-            return;
-        }
-        bool const has_log = moment.change == Change::became_leader ||
-                             moment.change == Change::stepped_down ||
-                             moment.change == Change::serving;
-        std::string const node = moment.node == 0 ? "" : fmt::format("n{}: ", moment.node);
-        row(moment.event, moment.time_ns, mark, moment.term,
-            has_log ? fmt::format("{}/{}/{}", moment.committed, moment.synced, moment.appended)
-                    : "",
-            node + note);
-    }
-
-    std::string_view on_fault(const Moment& moment) {
-        const Fault& fault = timeline_.faults[moment.fault];
-        bool const begins = moment.change == Change::fault_began;
+/// Applies a change of state to the lanes, and returns its mark.
+std::string_view follow(std::vector<Lane>& lanes, const Timeline& timeline, const Moment& moment) {
+    Change const change = moment.change;
+    if (change == Change::fault_began || change == Change::fault_ended) {
+        const Fault& fault = timeline.faults[moment.item];
         for (std::uint32_t const node : fault.cut_off.empty() ? fault.nodes : fault.cut_off) {
-            std::uint32_t* const count = lanes_[node - 1].count_of(fault);
-            if (count != nullptr && !fault.instant) {
-                *count = begins ? *count + 1 : *count - (*count > 0 ? 1 : 0);
+            std::set<std::uint32_t>& active = lanes[node - 1].faults[sign_of(fault)];
+            active.erase(moment.item);
+            if (change == Change::fault_began && !fault.instant) {
+                active.insert(moment.item);
             }
         }
         return "F";
     }
+    if (change == Change::violation || moment.node == 0) {
+        return change == Change::violation ? "X" : "";
+    }
+    Lane& lane = lanes[moment.node - 1];
+    if (change >= Change::started && change <= Change::broke) {
+        if (ends_life(change)) {
+            lane.faults.erase('=');
+        }
+        lane = {.is_up = change == Change::started, .faults = std::move(lane.faults)};
+        return lane.is_up ? "up" : change == Change::stopped ? "dn" : "!";
+    }
+    lane.serves = lane.serves || change == Change::serving;
+    if (change == Change::became_leader) {
+        lane.leads.insert(moment.partition);
+    } else if (change == Change::stepped_down) {
+        lane.leads.erase(moment.partition);
+    }
+    return change == Change::serving ? "ok" : change == Change::deleted ? "" : "el";
+}
 
-    const Timeline& timeline_;
-    const LaneFilter& filter_;
-    std::vector<Lane> lanes_;
-    std::string text_;
-    std::size_t next_rung_ = 0;
-    std::size_t next_step_ = 0;
-};
+/// The words of a change of state, with the id of a fault and the name of a phase.
+std::string note_of(const Timeline& timeline, const Moment& moment) {
+    std::string const node = moment.node == 0 ? "" : fmt::format("n{}: ", moment.node);
+    if (moment.change == Change::fault_began || moment.change == Change::fault_ended) {
+        const Fault& fault = timeline.faults[moment.item];
+        return fmt::format("{}fault {} ({}) {}", node, fault.id, fault.kind,
+                           moment.change == Change::fault_began ? "begins" : "ends");
+    }
+    return moment.change == Change::phase ? "-- " + timeline.texts[moment.item]
+                                          : node + timeline.words_of(moment);
+}
 
 }  // namespace
 
 std::string lanes_text(const Timeline& timeline, const LaneFilter& filter) {
-    return Lanes{timeline, filter}.text();
+    constexpr const char* line = "{:>8}  {:>12}  {:<4} {:<{}}  {:>4}  {:<20} {}\n";
+    std::uint32_t const width = std::max(5U, 2 * timeline.brokers + 1);
+    std::string text = fmt::format(line, "event", "time", "ev", "lanes", width, "term",
+                                   "commit/sync/append", "note");
+    std::vector<Lane> lanes(timeline.brokers);
+    for (const Moment& moment : timeline.moments) {
+        auto const row = [&](std::string_view mark, std::string_view log, std::string_view note) {
+            std::string states;
+            std::string faults;
+            for (const Lane& lane : lanes) {
+                states += lane.state_sign();
+                faults += lane.fault_sign();
+            }
+            text += fmt::format(line, moment.event, seconds_text(moment.time_ns), mark,
+                                states + " " + faults, width,
+                                moment.term == 0 ? "" : std::to_string(moment.term), log, note);
+        };
+        std::string_view const mark = is_told(moment.change) ? follow(lanes, timeline, moment) : "";
+        if (moment.event < filter.from || moment.event > filter.to ||
+            (filter.node != 0 && filter.node != moment.node)) {
+            continue;
+        }
+        for (std::uint32_t const message : filter.messages) {
+            if (moment.has(message)) {
+                row(moment.change == Change::synced ? "$" : "msg",
+                    moment.index == 0 ? "" : fmt::format("entry {}", moment.index),
+                    fmt::format("{} {} {}", timeline.message_text(message), name_of(moment.change),
+                                timeline.place_of(moment)));
+            }
+        }
+        if (is_told(moment.change) && !filter.only_messages) {
+            row(mark,
+                mark == "el" || mark == "ok"
+                    ? fmt::format("{}/{}/{}", moment.index, moment.synced, moment.last)
+                    : "",
+                note_of(timeline, moment));
+        } else if (moment.change == Change::group && !filter.only_messages &&
+                   !timeline.group_steps[moment.item].is_routine) {
+            const GroupStep& step = timeline.group_steps[moment.item];
+            row("grp", "",
+                timeline.group_clients[step.client].name + ": " + step_text(timeline, step));
+        }
+    }
+    return text;
 }
 
 }  // namespace brokersim::reports

@@ -1,95 +1,77 @@
-// Names and texts of a timeline.
+// Finds things in a timeline, and puts its moments into words.
 #include "reports/diagnosis/timeline.h"
 
 #include <fmt/core.h>
 
-#include <algorithm>
-#include <array>
 #include <charconv>
-#include <utility>
 
 namespace brokersim::reports {
 namespace {
-
-bool read_number(std::string_view text, std::uint32_t& number) {
-    auto const [at, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-    return error == std::errc{} && at == text.data() + text.size() && !text.empty();
-}
 
 using Identity = std::pair<std::uint32_t, std::uint32_t>;  // producer, sequence
 
 /// Parses "PRODUCER/SEQUENCE" or "RUN/PRODUCER/SEQUENCE"; nullopt if it is malformed or names
 /// another run.
-std::optional<Identity> identity_of(std::string_view name, std::string_view run) {
-    std::size_t const last = name.rfind('/');
-    if (last == std::string_view::npos) {
-        return std::nullopt;
-    }
-    std::string_view before = name.substr(0, last);
-    if (std::size_t const slash = before.rfind('/'); slash != std::string_view::npos) {
-        if (before.substr(0, slash) != run) {
-            return std::nullopt;
-        }
-        before = before.substr(slash + 1);
-    }
+std::optional<Identity> identity_of(std::string_view name, const std::string& run) {
+    name.remove_prefix(
+        std::ranges::count(name, '/') == 2 && name.starts_with(run + "/") ? run.size() + 1 : 0);
+    auto const read = [](std::string_view text, std::uint32_t& number) {
+        auto const [at, error] = std::from_chars(text.data(), text.data() + text.size(), number);
+        return error == std::errc{} && at == text.data() + text.size();
+    };
     Identity identity;
-    if (!read_number(before, identity.first) ||
-        !read_number(name.substr(last + 1), identity.second)) {
-        return std::nullopt;
-    }
-    return identity;
+    std::size_t const slash = name.find('/');
+    bool const is_read = slash != std::string_view::npos &&
+                         read(name.substr(0, slash), identity.first) &&
+                         read(name.substr(slash + 1), identity.second);
+    return is_read ? std::optional{identity} : std::nullopt;
 }
 
 }  // namespace
 
-std::string_view name_of(Step step) {
-    constexpr std::array<std::string_view, step_count> names = {
+std::string_view name_of(Change station) {
+    constexpr std::array<std::string_view, station_count> names = {
         "sent",      "received", "admitted", "appended",  "written", "synced",
         "committed", "ack sent", "acked",    "truncated", "lost"};
-    return names[static_cast<std::size_t>(step)];
+    return names.at(static_cast<std::size_t>(station));
 }
 
-std::string_view name_of(Cargo cargo) {
-    constexpr std::array<std::string_view, cargo_count> names = {
-        "produce request",   "produce response", "append",           "append reply",
-        "heartbeat",         "heartbeat reply",  "vote request",     "vote",
-        "snapshot",          "message",          "pre-vote request", "pre-vote",
-        "order to campaign", "snapshot reply"};
-    return names[static_cast<std::size_t>(cargo)];
-}
-
-std::optional<std::uint32_t> Timeline::find(std::uint32_t producer, std::uint32_t sequence) const {
-    auto const at =
-        std::find_if(messages.begin(), messages.end(), [&](const TracedMessage& message) {
-            return message.producer == producer && message.sequence == sequence;
-        });
-    if (at == messages.end()) {
-        return std::nullopt;
-    }
-    return static_cast<std::uint32_t>(at - messages.begin());
+const Moment* Timeline::first(Change change) const {
+    auto const found = std::ranges::find(moments, change, &Moment::change);
+    return found == moments.end() ? nullptr : &*found;
 }
 
 std::optional<std::uint32_t> Timeline::find(std::string_view name) const {
-    std::optional<Identity> const identity = identity_of(name, run);
-    return identity ? find(identity->first, identity->second) : std::nullopt;
+    std::vector<std::uint32_t> const found = find_all({std::string{name}});
+    return found.empty() ? std::nullopt : std::optional{found.front()};
 }
 
-MessageIndex::MessageIndex(const Timeline& timeline) : run_{timeline.run} {
-    messages_.reserve(timeline.messages.size());
-    for (const TracedMessage& message : timeline.messages) {
-        messages_.emplace_back(Identity{message.producer, message.sequence}, messages_.size());
+std::vector<std::uint32_t> Timeline::find_all(const std::vector<std::string>& names) const {
+    std::multimap<Identity, std::size_t> wanted;  // with the position of each name
+    for (std::size_t i = 0; i < names.size(); ++i) {
+        if (std::optional<Identity> const identity = identity_of(names[i], run)) {
+            wanted.emplace(*identity, i);
+        }
     }
-    std::ranges::sort(messages_);
+    std::vector<std::uint32_t> found(names.size(), UINT32_MAX);
+    for (std::uint32_t i = 0; i < messages.size() && !wanted.empty(); ++i) {
+        while (auto const name = wanted.extract({messages[i].producer, messages[i].sequence})) {
+            found[name.mapped()] = i;
+        }
+    }
+    std::erase(found, UINT32_MAX);
+    return found;
 }
 
-std::optional<std::uint32_t> MessageIndex::find(std::string_view name) const {
-    std::optional<Identity> const identity = identity_of(name, run_);
-    if (!identity) {
-        return std::nullopt;
+std::optional<std::uint32_t> Timeline::partition_in(std::string_view text) const {
+    std::optional<std::uint32_t> found;
+    for (std::uint32_t i = 0; i < partitions.size(); ++i) {
+        const std::string& label = partitions[i].label;
+        if (text.contains(label) && (!found || label.size() > partitions[*found].label.size())) {
+            found = i;
+        }
     }
-    auto const at = std::ranges::lower_bound(messages_, std::pair{*identity, 0U});
-    return at != messages_.end() && at->first == *identity ? std::optional{at->second}
-                                                           : std::nullopt;
+    return found;
 }
 
 std::string Timeline::message_text(std::uint32_t message) const {
@@ -100,6 +82,89 @@ std::string Timeline::message_text(std::uint32_t message) const {
 
 std::string Timeline::message_id(std::uint32_t message) const {
     return fmt::format("{}/{}", messages[message].producer, messages[message].sequence);
+}
+
+std::string Timeline::place_of(const Moment& moment) const {
+    if (moment.node == 0) {
+        return moment.count > 0 ? fmt::format("producer-{}", messages[moment.item].producer) : "";
+    }
+    return moment.incarnation == 0 ? fmt::format("n{}", moment.node)
+                                   : fmt::format("n{}/{}", moment.node, moment.incarnation);
+}
+
+std::string Timeline::words_of(const Moment& moment) const {
+    std::string const entry = fmt::format("entry {} of term {}", moment.index, moment.term);
+    std::string const of =
+        moment.partition < partitions.size() ? partitions[moment.partition].label : "";
+    switch (moment.change) {
+        case Change::sent:
+            return fmt::format("request to n{}", moment.peer);
+        case Change::received:
+            return "the request reached the broker";
+        case Change::admitted:
+            return "it passed all checks and is about to be appended";
+        case Change::appended:
+            return entry + ", in memory";
+        case Change::written:
+            return "its write completed; a power loss can still destroy it";
+        case Change::synced:
+            return "synced: it survives a power loss of this broker";
+        case Change::committed:
+            return "this broker knows that it is committed";
+        case Change::ack_sent:
+            return moment.offset < 0
+                       ? "the broker answered DUPLICATE_SEQUENCE_NUMBER, which means success"
+                       : fmt::format("the broker sent success for offset {}", moment.offset);
+        case Change::acked:
+            return "the producer received the success";
+        case Change::truncated:
+            return entry + " was truncated from the log";
+        case Change::lost:
+            return entry + " is not on the broker's disk any more";
+        case Change::phase: {
+            const std::string& name = texts[moment.item];
+            return name == "heal"    ? "all faults end, and the cluster has time to recover"
+                   : name == "drain" ? "the final read begins"
+                   : name == "run"   ? "the workload begins"
+                                     : "the " + name + " phase begins";
+        }
+        case Change::started:
+            return "starts";
+        case Change::start_failed:
+            return "could not start";
+        case Change::crashed:
+            return "the process dies; written data stays";
+        case Change::lost_power:
+            return "power is lost; unsynced data may be gone";
+        case Change::stopped:
+            return "stops on request";
+        case Change::broke:
+            return "stops after an error";
+        case Change::became_leader:
+            return fmt::format("leads {} in term {}", of, moment.term);
+        case Change::stepped_down:
+            return "no longer leads " + of;
+        case Change::serving:
+            return fmt::format("has recovered its log of {}, up to entry {}", of, moment.last);
+        case Change::deleted:
+            return "has deleted its replica of " + of;
+        case Change::fault_began:
+            return fmt::format("fault {} begins{} ({})", faults[moment.item].kind,
+                               faults[moment.item].effective ? "" : " without effect",
+                               faults[moment.item].meaning);
+        case Change::fault_ended:
+            return fmt::format("fault {} ends", faults[moment.item].kind);
+        case Change::violation:
+            return "VIOLATED " + texts[moment.item];
+        case Change::commit_moved:
+        case Change::opened:
+        case Change::stored:
+        case Change::flight:
+        case Change::probes:
+        case Change::group:
+            break;
+    }
+    return "";
 }
 
 std::string seconds_text(std::int64_t nanoseconds) {

@@ -1,10 +1,9 @@
 brokersim_library(brokersim_run_page brokersim::run_page NOT_IN_RUNS
-    SOURCES client_chart.cpp page.cpp run_chart.cpp run_page.cpp run_picture.cpp
+    SOURCES charts.cpp run_page.cpp run_picture.cpp
     LINK brokersim::results)
 brokersim_library(brokersim_pages brokersim::pages NOT_IN_RUNS
     SOURCES bug_card.cpp campaign_page.cpp campaign_words.cpp coverage_sections.cpp
-            document_html.cpp document_markdown.cpp jepsen.cpp junit.cpp perfetto.cpp shiviz.cpp
-            surfaces.cpp
+            jepsen.cpp junit.cpp perfetto.cpp shiviz.cpp surfaces.cpp
     LINK brokersim::run_page brokersim::summary)
 
 # The script and the style sheet of run pictures, as text for the C++ source that writes them.

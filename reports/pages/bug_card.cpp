@@ -24,22 +24,17 @@ std::string capitalised(std::string text) {
     return text;
 }
 
-void add_fact(Document& document, const char* label, Pieces pieces) {
-    pieces.insert(pieces.begin(), {{Style::bold, label}, " "});
-    document.paragraph(pieces);
-}
-
 void write_harm(Document& document, const SummaryBug& bug) {
     const SeedResult& example = bug.example();
     std::string const rule = example.violated.empty() ? "" : example.violated.front();
     std::string const runs = count_of(bug.runs, "failing run");
     if (!bug.worst) {
-        add_fact(document, "Clients:", {"no message was lost or duplicated."});
+        document.fact("Clients:", {"no message was lost or duplicated."});
     } else {
         const SeedResult& worst = *bug.worst;
         bool const has_loss = worst.lost + worst.duplicated > 0;
-        add_fact(
-            document, "Clients:",
+        document.fact(
+            "Clients:",
             {has_loss ? fmt::format("harmed in {} of {}; in ", bug.harmful_runs, runs)
                       : fmt::format("no message was lost or duplicated, but {} of {} broke "
                                     "another guarantee; in ",
@@ -50,24 +45,24 @@ void write_harm(Document& document, const SummaryBug& bug) {
     if (std::string const sentence = sentence_of_rule(rule); !sentence.empty()) {
         // The sentence of a numbered rule is a promise; that of a code is its breach.
         bool const is_promise = rule.size() > 1 && std::isdigit(rule[1]) != 0;
-        add_fact(document, is_promise ? "Broken promise:" : "Failure:",
-                 {fmt::format("{} (rule {})", sentence, rule)});
+        document.fact(is_promise ? "Broken promise:" : "Failure:",
+                      {fmt::format("{} (rule {})", sentence, rule)});
     }
     if (!example.mechanism.empty()) {  // else the title is this text
         std::string_view text = example.summary;
         text.remove_prefix(text.starts_with(rule + ": ") ? rule.size() + 2 : 0);
-        add_fact(document, "In one run:", {fmt::format("{}.", text)});
+        document.fact("In one run:", {fmt::format("{}.", text)});
     }
 }
 
 void write_frequency(Document& document, const Summary& summary, const SummaryBug& bug) {
     std::string const scenario = bug.example().scenario;
     const BugRate& rate = bug.record.rates.at(scenario);
-    add_fact(document, "How often:",
-             {fmt::format("{} of {} failed; {} of the {} of the scenario ", bug.runs,
-                          count_of(summary.seeds, "run"), rate.failed, rate.runs),
-              {Style::code, scenario},
-              "."});
+    document.fact("How often:",
+                  {fmt::format("{} of {} failed; {} of the {} of the scenario ", bug.runs,
+                               count_of(summary.seeds, "run"), rate.failed, rate.runs),
+                   {Style::code, scenario},
+                   "."});
 }
 
 std::string since_sentence(const Summary& summary, const SummaryBug& bug) {
@@ -129,11 +124,11 @@ void write_smallest(Document& document, const SummaryBug& bug) {
     }
     auto const finding = std::ranges::find_if(
         bug.findings, [](const SummaryFinding& one) { return !one.shrunk.empty(); });
-    add_fact(document, bug.is_fully_shrunk() ? "Smallest scenario" : "Smaller scenario",
-             {bug.is_fully_shrunk()
-                  ? "that the shrinker found to fail this way: "
-                  : "that fails this way. Shrinking did not finish, so it may need less: ",
-              {Style::link, "shrunk.json", finding->shrunk}});
+    document.fact(bug.is_fully_shrunk() ? "Smallest scenario" : "Smaller scenario",
+                  {bug.is_fully_shrunk()
+                       ? "that the shrinker found to fail this way: "
+                       : "that fails this way. Shrinking did not finish, so it may need less: ",
+                   {Style::link, "shrunk.json", finding->shrunk}});
     std::ptrdiff_t const lines = std::ranges::count(bug.smallest, '\n');
     if (lines > open_lines_max) {
         document.begin_fold(fmt::format("Its {} lines", lines));
@@ -167,16 +162,16 @@ void write_signatures(Document& document, const SummaryBug& bug) {
 void write_body(Document& document, const Summary& summary, const SummaryBug& bug) {
     write_harm(document, bug);
     write_frequency(document, summary, bug);
-    add_fact(document, "Since:", {since_sentence(summary, bug)});
+    document.fact("Since:", {since_sentence(summary, bug)});
     if (const SummaryBug* const related = related_bug(summary, bug)) {
-        add_fact(document, "Perhaps the same bug as:",
-                 {capitalised(related->record.title) + ". Some runs show both."});
+        document.fact("Perhaps the same bug as:",
+                      {capitalised(related->record.title) + ". Some runs show both."});
     }
     if (const std::string& note = bug.findings.front().note; !note.empty()) {
-        add_fact(document, bug.is_tolerated() ? "Tolerated:" : "Was tolerated:", {note});
+        document.fact(bug.is_tolerated() ? "Tolerated:" : "Was tolerated:", {note});
     }
     const SeedResult& example = bug.example();
-    add_fact(document, "To reproduce it", {"and get its explanation:"});
+    document.fact("To reproduce it", {"and get its explanation:"});
     document.code("sh", repro_command(summary.manifest, example));
     if (!is_unseen(example)) {
         document.paragraph(
@@ -208,12 +203,12 @@ std::string ticket_key(std::string name) {
 Ticket ticket_of(const BugRecord& record, const char* state,
                  const std::function<void(Document&)>& write) {
     constexpr std::size_t bytes_max = 60'000;  // GitHub takes 65,536 characters
-    std::unique_ptr<Document> const document = markdown_document(bytes_max);
-    document->title(Document::Tone::bad, "brokersim", capitalised(record.title));
-    write(*document);
+    Document document{Document::Markdown{bytes_max}};
+    document.title(Document::Tone::bad, "brokersim", capitalised(record.title));
+    write(document);
     std::string const key = ticket_key(record.marks.name);
     return {key + ".md",
-            fmt::format("{}{}: {} -->\n{}", ticket_mark, key, state, document->finish())};
+            fmt::format("{}{}: {} -->\n{}", ticket_mark, key, state, document.finish())};
 }
 
 }  // namespace

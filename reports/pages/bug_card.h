@@ -1,7 +1,7 @@
 // Bug card: all that a reader needs to know of one bug, for the campaign's page and for a ticket.
 #pragma once
 
-#include "reports/pages/document.h"
+#include "reports/document/document.h"
 #include "reports/results/summary.h"
 
 #include <string>

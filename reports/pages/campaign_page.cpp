@@ -1,10 +1,10 @@
 // The page from top to bottom: verdict, bugs, changes, discovery, coverage, scenarios.
 #include "reports/pages/campaign_page.h"
 
+#include "reports/document/document.h"
 #include "reports/pages/bug_card.h"
 #include "reports/pages/campaign_words.h"
 #include "reports/pages/coverage_sections.h"
-#include "reports/pages/document.h"
 
 #include <fmt/format.h>
 
@@ -34,9 +34,7 @@ void write_verdict(Document& document, const Summary& summary) {
     for (const Problem& problem : problems_of(summary)) {
         items.push_back({{Style::bold, problem.name}, ": " + problem.text});
     }
-    if (!items.empty()) {
-        document.list(first_of(std::move(items)));
-    }
+    document.list(first_of(std::move(items)));
 }
 
 void write_bugs(Document& document, const Summary& summary) {
@@ -93,9 +91,7 @@ void write_comparison(Document& document, const Summary& summary) {
     }
     document.paragraph({less.empty() ? "The runs reach nothing markedly less often than before."
                                      : "The runs reach this less than half as often as before:"});
-    if (!less.empty()) {
-        document.list(first_of(std::move(less)));
-    }
+    document.list(first_of(std::move(less)));
 }
 
 void write_scenarios(Document& document, const Summary& summary) {
@@ -132,7 +128,7 @@ void write_scenarios(Document& document, const Summary& summary) {
                         "."});
 }
 
-std::string written(Document& document, const Summary& summary) {
+std::string written(Document document, const Summary& summary) {
     write_verdict(document, summary);
     write_bugs(document, summary);
     if (summary.comparison) {
@@ -147,12 +143,12 @@ std::string written(Document& document, const Summary& summary) {
 }  // namespace
 
 std::string campaign_page(const Summary& summary, const std::string& link_base) {
-    return written(*html_document(link_base), summary);
+    return written(Document{Document::Html{link_base}}, summary);
 }
 
 std::string summary_markdown(const Summary& summary) {
     constexpr std::size_t bytes_max = 900'000;  // GitHub rejects a step summary above 1024 KiB
-    return written(*markdown_document(bytes_max), summary);
+    return written(Document{Document::Markdown{bytes_max}}, summary);
 }
 
 }  // namespace brokersim::reports

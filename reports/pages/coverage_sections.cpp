@@ -123,12 +123,10 @@ void write_probes(Document& document, const Summary& summary) {
     }
     constexpr std::ptrdiff_t open_max = 8;
     auto const rest = items.begin() + std::min(std::ssize(items), open_max);
-    if (!items.empty()) {
-        document.list({items.begin(), rest});
-    }
+    document.list(std::vector(items.begin(), rest));
     if (rest != items.end()) {
         document.begin_fold(fmt::format("The other {}", items.end() - rest));
-        document.list({rest, items.end()});
+        document.list(std::vector(rest, items.end()));
         document.end_fold();
     }
 }
@@ -267,10 +265,7 @@ void write_coverage(Document& document, const Summary& summary) {
     document.paragraph({fmt::format(
         "To check determinism, the campaign played {} of 64 runs twice, and found {}.",
         count_of(summary.rechecked, "chunk"), count_of(summary.differences.size(), "difference"))});
-    std::vector<Pieces> caveats;
-    for (const std::string& caveat : caveats_of(summary)) {
-        caveats.push_back({caveat});
-    }
+    std::vector<std::string> const caveats = caveats_of(summary);
     if (!caveats.empty()) {
         document.paragraph({"Limits of this campaign:"});
         document.list(caveats);

@@ -1,7 +1,7 @@
 // The parts of a campaign's reports that say how much it has tested.
 #pragma once
 
-#include "reports/pages/document.h"
+#include "reports/document/document.h"
 #include "reports/results/summary.h"
 
 #include <string>

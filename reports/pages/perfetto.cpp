@@ -1,8 +1,8 @@
 // Collects the slices of each track, and cuts them so that they nest.
-#include "reports/pages/perfetto.h"
-
 #include "reports/diagnosis/group_explanation.h"
 #include "reports/finding.h"
+#include "reports/pages/exports.h"
+#include "reports/pages/spans.h"
 
 #include <fmt/core.h>
 
@@ -61,12 +61,7 @@ private:
 
 class Trace {
 public:
-    explicit Trace(const Timeline& timeline) : timeline_{timeline} {
-        end_ns_ = timeline.moments.empty() ? 0 : timeline.moments.back().time_ns;
-        if (!timeline.rungs.empty()) {
-            end_ns_ = std::max(end_ns_, timeline.rungs.back().time_ns);
-        }
-    }
+    explicit Trace(const Timeline& timeline) : timeline_{timeline} {}
 
     std::string json() {
         name_process(faults_pid, "faults");
@@ -104,66 +99,37 @@ private:
     void add(const Track& track, Slice slice) { slices_[track].push_back(std::move(slice)); }
 
     void add_faults() {
-        std::vector<const Fault*> faults;
-        for (const Fault& fault : timeline_.faults) {
-            if (fault.event != 0) {
-                faults.push_back(&fault);
-            }
-        }
-        std::stable_sort(faults.begin(), faults.end(),
-                         [](const Fault* a, const Fault* b) { return a->time_ns < b->time_ns; });
         FreeTracks lanes;
-        for (const Fault* const fault : faults) {
-            std::int64_t const end =
-                std::max(fault->end_ns < 0 && !fault->instant ? end_ns_ : fault->end_ns,
-                         fault->time_ns + moment_ns);
-            add({faults_pid, lanes.take(fault->time_ns, end)},
-                Slice{fault->time_ns, end, "fault", fmt::format("{} {}", fault->id, fault->kind),
-                      fault->event});
+        for (const Fault& fault : timeline_.faults) {
+            std::int64_t const end = std::max(fault.end_ns < 0 ? timeline_.end_ns() : fault.end_ns,
+                                              fault.time_ns + moment_ns);
+            add({faults_pid, lanes.take(fault.time_ns, end)},
+                Slice{fault.time_ns, end, "fault", fault.id + " " + fault.kind, fault.event});
         }
     }
 
     /// Adds the incarnations of brokers, their leaderships, and violated rules.
     void add_brokers() {
-        std::map<Track, Slice> open;
-        auto const close = [&](const Track& track, std::int64_t now) {
-            if (auto const at = open.find(track); at != open.end()) {
-                at->second.end_ns = now;
-                add(track, std::move(at->second));
-                open.erase(at);
-            }
-        };
-        auto const close_all = [&](std::uint32_t node, std::int64_t now) {
-            for (std::uint32_t i = 0; i < timeline_.partitions.size(); ++i) {
-                close({node, first_partition_track + i}, now);
-            }
-            close({node, process_track}, now);
-        };
-        for (const Moment& moment : timeline_.moments) {
-            Track const leadership{moment.node, first_partition_track + moment.partition};
-            if (moment.change == Change::started) {
-                close_all(moment.node, moment.time_ns);
-                open[{moment.node, process_track}] =
-                    Slice{moment.time_ns, -1, "process",
-                          fmt::format("runs, start {}", moment.incarnation), moment.event};
-            } else if (ends_life(moment.change)) {
-                close_all(moment.node, moment.time_ns);
-            } else if (moment.change == Change::became_leader) {
-                close(leadership, moment.time_ns);
-                open[leadership] =
-                    Slice{moment.time_ns, -1, "leader",
-                          fmt::format("leads in term {}", moment.term), moment.event};
-            } else if (moment.change == Change::stepped_down) {
-                close(leadership, moment.time_ns);
-            } else if (moment.change == Change::violation) {
-                line(fmt::format(R"({{"ph":"i","s":"g","name":{},"cat":"violation","pid":{},)"
-                                 R"("tid":{},"ts":{},"args":{{"event":{}}}}})",
-                                 json_quoted(moment.text), moment.node, process_track,
-                                 microseconds(moment.time_ns), moment.event));
+        for (std::uint32_t node = 1; node <= timeline_.brokers; ++node) {
+            for (const auto& [kind, begin, end_ns] : spans_of(timeline_, node)) {
+                if (kind == Span::Kind::runs) {
+                    add({node, process_track},
+                        {begin.time_ns, end_ns, "process",
+                         fmt::format("runs, start {}", begin.incarnation), begin.event});
+                } else if (kind == Span::Kind::leads) {
+                    add({node, first_partition_track + begin.partition},
+                        {begin.time_ns, end_ns, "leader",
+                         fmt::format("leads in term {}", begin.term), begin.event});
+                }
             }
         }
-        for (std::uint32_t node = 1; node <= timeline_.brokers; ++node) {
-            close_all(node, end_ns_);
+        for (const Moment& moment : timeline_.moments) {
+            if (moment.change == Change::violation) {
+                line(fmt::format(R"({{"ph":"i","s":"g","name":{},"cat":"violation","pid":{},)"
+                                 R"("tid":{},"ts":{},"args":{{"event":{}}}}})",
+                                 json_quoted(timeline_.texts[moment.item]), moment.node,
+                                 process_track, microseconds(moment.time_ns), moment.event));
+            }
         }
     }
 
@@ -188,20 +154,16 @@ private:
 
     void add_stations() {
         std::vector<std::vector<const Rung*>> by_message(timeline_.messages.size());
-        for (const Rung& rung : timeline_.rungs) {
-            by_message[rung.message].push_back(&rung);
-        }
-        std::map<std::uint32_t, FreeTracks> lanes;  // by producer
-        // Sort by first request: FreeTracks needs slices in order of their start.
-        std::vector<std::uint32_t> order;
-        for (std::uint32_t message = 0; message < by_message.size(); ++message) {
-            if (!by_message[message].empty()) {
-                order.push_back(message);
+        std::vector<std::uint32_t> order;  // FreeTracks needs slices in the order of their start
+        for (const Moment& moment : timeline_.moments) {
+            for (std::uint32_t const message : moment.messages()) {
+                if (by_message[message].empty()) {
+                    order.push_back(message);
+                }
+                by_message[message].push_back(&moment);
             }
         }
-        std::stable_sort(order.begin(), order.end(), [&](std::uint32_t a, std::uint32_t b) {
-            return by_message[a].front()->time_ns < by_message[b].front()->time_ns;
-        });
+        std::map<std::uint32_t, FreeTracks> lanes;  // by producer
         for (std::uint32_t const message : order) {
             add_message(message, by_message[message], lanes);
         }
@@ -214,7 +176,7 @@ private:
         std::int64_t const begin = rungs.front()->time_ns;
         // A message that was never acknowledged ends at its last station, because the timeline does
         // not say when its producer gave up.
-        auto const acked = std::ranges::find(rungs, Step::acked, &Rung::step);
+        auto const acked = std::ranges::find(rungs, Change::acked, &Rung::change);
         bool const is_acked = acked != rungs.end();
         std::int64_t const end =
             std::max((is_acked ? *acked : rungs.back())->time_ns, begin) + moment_ns;
@@ -233,9 +195,9 @@ private:
             Track const track =
                 rung->node == 0 ? own : Track{rung->node, first_partition_track + rung->partition};
             add(track, Slice{rung->time_ns, -1, "station",
-                             fmt::format("{} {}", name_of(rung->step), text), rung->event});
-            if (rung->step <= Step::received || rung->step == Step::ack_sent ||
-                rung->step == Step::acked) {
+                             fmt::format("{} {}", name_of(rung->change), text), rung->event});
+            if (rung->change <= Change::received || rung->change == Change::ack_sent ||
+                rung->change == Change::acked) {
                 way.emplace_back(track, rung);
             }
         }
@@ -285,7 +247,6 @@ private:
     }
 
     const Timeline& timeline_;
-    std::int64_t end_ns_ = 0;
     std::map<Track, std::vector<Slice>> slices_;
     std::string text_;
 };

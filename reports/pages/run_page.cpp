@@ -1,283 +1,229 @@
 // The page from top to bottom: what was lost and why, picture, story, drawings, faults, commands.
 #include "reports/pages/run_page.h"
 
-#include "files/escape.h"
 #include "files/installation.h"
 #include "reports/diagnosis/explain.h"
 #include "reports/diagnosis/lanes.h"
-#include "reports/pages/client_chart.h"
-#include "reports/pages/page.h"
-#include "reports/pages/run_chart.h"
+#include "reports/pages/charts.h"
 #include "reports/pages/run_picture.h"
 #include "reports/terms/rules.h"
 
-#include <fmt/core.h>
-
-#include <algorithm>
-#include <map>
-#include <sstream>
-#include <utility>
+#include <fmt/format.h>
 
 namespace brokersim::reports {
 namespace {
 
-constexpr std::int64_t around_ns = 300'000'000;  // margin around the period of the close-up
-constexpr std::size_t lanes_bytes_max = 400'000;
-
-/// The time range for the close-up: the life of the affected message, or else the failure, plus a
-/// margin.
+/// The life of the affected message, or else the failure, with a margin.
 ChartView close_up(const RunPage& page) {
-    ChartView const whole = whole_run(page.timeline);
-    std::int64_t from = page.diagnosis.time_ns;
-    std::int64_t to = page.diagnosis.time_ns;
-    std::optional<std::uint32_t> message;
+    constexpr std::int64_t margin_ns = 300'000'000;
+    ChartView view{page.diagnosis.time_ns, page.diagnosis.time_ns};
     if (!page.diagnosis.messages.empty()) {
-        message = page.diagnosis.messages.front();
-        for (const Rung& rung : page.timeline.rungs) {
-            if (rung.message == *message) {
-                from = std::min(from, rung.time_ns);
-                to = std::max(to, rung.time_ns);
-            }
+        view.message = page.diagnosis.messages.front();
+    }
+    for (const Moment& moment : page.timeline.moments) {
+        if (view.message && moment.has(*view.message)) {
+            view.from_ns = std::min(view.from_ns, moment.time_ns);
+            view.to_ns = std::max(view.to_ns, moment.time_ns);
         }
     }
-    return ChartView{std::max(from - around_ns, whole.from_ns),
-                     std::max(std::min(to + around_ns, whole.to_ns), whole.from_ns + 1), message};
+    view.from_ns = std::max<std::int64_t>(view.from_ns - margin_ns, 0);
+    view.to_ns = std::min(view.to_ns + margin_ns, page.timeline.end_ns());
+    return view;
 }
 
-/// A table of the log indexes of each partition on each broker, as of its last commit up to
-/// `event`.
-std::string ends_at(const Timeline& timeline, std::uint64_t event) {
+/// The log indexes of each partition on each broker, as of its last commit up to `event`.
+void write_logs(Document& document, const Timeline& timeline, std::uint64_t event) {
     std::map<std::pair<std::uint32_t, std::uint32_t>, const Moment*> last;
     std::map<std::uint32_t, std::string> lives;  // by broker
     for (const Moment& moment : timeline.moments) {
-        if (moment.event > event || moment.node == 0) {
-            continue;
+        if (moment.event > event) {
+            break;
         }
-        if (moment.change == Change::committed) {
+        if (moment.change == Change::commit_moved) {
             last[{moment.partition, moment.node}] = &moment;
         } else if (moment.change == Change::started || ends_life(moment.change)) {
-            lives[moment.node] =
-                fmt::format("{} since {}", ends_life(moment.change) ? "down" : "up",
-                            seconds_text(moment.time_ns));
+            lives[moment.node] = (ends_life(moment.change) ? "down since " : "up since ") +
+                                 seconds_text(moment.time_ns);
         }
     }
-    std::vector<std::vector<std::string>> rows;
-    for (const auto& [where, moment] : last) {
-        rows.push_back({timeline.partitions[where.first].label, fmt::format("n{}", where.second),
-                        fmt::format("{}", moment->committed), fmt::format("{}", moment->synced),
-                        fmt::format("{}", moment->appended),
+    Document::Rows rows;
+    for (const Moment* const moment : last | std::views::values) {
+        rows.push_back({timeline.partitions[moment->partition].label,
+                        fmt::format("n{}", moment->node), std::to_string(moment->index),
+                        std::to_string(moment->synced), std::to_string(moment->last),
                         fmt::format("event {}, {}", moment->event, seconds_text(moment->time_ns)),
-                        lives[where.second]});
+                        lives[moment->node]});
     }
-    if (rows.empty()) {
-        return "<p>No broker had committed anything yet.</p>\n";
-    }
-    return html_table(
+    document.heading("Logs at their last commit before the failure");
+    document.table(
         {"partition", "broker", "committed", "synced", "appended", "as of", "at the failure"},
         rows);
-}
-
-std::string faults_of(const Repro& repro) {
-    std::vector<std::vector<std::string>> rows;
-    for (const Repro::FaultRow& fault : repro.faults) {
-        rows.push_back({fault.id, fault.kind, fault.target, fault.fate});
+    if (rows.empty()) {
+        document.paragraph({"No broker had committed anything yet."});
     }
-    return html_table({"fault", "kind", "target", "result"}, rows);
-}
-
-/// The first broken rule, with a link to its event in the picture.
-std::string first_broken(const RunPage& page) {
-    const std::vector<Moment>& moments = page.timeline.moments;
-    auto const broken = std::find_if(moments.begin(), moments.end(), [](const Moment& moment) {
-        return moment.change == Change::violation;
-    });
-    if (broken == moments.end()) {
-        return page.repro.summary.empty() ? "" : escape_xml(page.repro.summary);
-    }
-    return fmt::format("<a href=\"#event={0}\">event {0}, {1}</a>: {2}", broken->event,
-                       seconds_text(broken->time_ns), escape_xml(broken->text));
-}
-
-std::string needed_faults(const Diagnosis& diagnosis) {
-    if (!diagnosis.needed) {
-        return "";
-    }
-    std::istringstream lines{needed_text(*diagnosis.needed, "")};
-    std::string line;
-    std::getline(lines, line);
-    std::string const out = fmt::format("<p><b>Faults</b>: {}</p>\n", escape_xml(line));
-    std::vector<std::string> faults;
-    while (std::getline(lines, line)) {
-        faults.push_back(line);
-    }
-    return out + html_list(faults);
-}
-
-std::vector<FaultMark> fault_marks(const Timeline& timeline) {
-    std::vector<FaultMark> marks;
-    for (const Fault& fault : timeline.faults) {
-        if (fault.effective && fault.event > 0) {
-            marks.push_back({fault.kind + " " + fault.target, fault.time_ns,
-                             fault.end_ns < 0 ? whole_run(timeline).to_ns : fault.end_ns});
-        }
-    }
-    return marks;
 }
 
 /// The top of the page: the damage to clients, the first violated rule, and its cause.
-std::string head(const RunPage& page) {
+void write_head(Document& document, const RunPage& page) {
     const Repro& repro = page.repro;
-    bool const failed = !repro.violated.empty();
-    std::string headline = page.headline.empty() ? repro.scenario_name : page.headline;
-    if (failed && page.is_harmless) {
-        headline = fmt::format("{} broken, {}", repro.violated.front(), page.headline);
-    }
-    std::string out = fmt::format("<h1><span class=\"verdict {}\">{}</span> {}</h1>\n",
-                                  repro.verdict == "pass" ? "good" : "bad",
-                                  escape_xml(repro.verdict), escape_xml(headline));
-    if (failed) {
-        out += fmt::format("<p><b>First broken rule</b>, {}</p>\n", first_broken(page));
-        out += fmt::format("<p><b>{} means</b>: {}</p>\n", escape_xml(repro.violated.front()),
-                           escape_xml(sentence_of_rule(repro.violated.front())));
-        out += html_exhibit(page.diagnosis.exhibit) + needed_faults(page.diagnosis);
-        std::string const cause = cause_sentence(page.timeline, page.diagnosis);
-        if (!cause.empty()) {
-            std::string const lead =
-                page.diagnosis.group
-                    ? "<b>Before</b>"
-                    : "<b>Why</b>: message " +
-                          page.timeline.message_id(page.diagnosis.messages.front());
-            out += fmt::format("<p>{}: {}</p>\n", lead, escape_xml(cause));
-        }
-        if (!page.diagnosis.mechanism.empty()) {
-            out +=
-                fmt::format("<p><b>Mechanism</b> {}</p>\n", escape_xml(page.diagnosis.mechanism));
-        }
-        if (!page.diagnosis.circumstances.empty()) {
-            out += fmt::format("<p><b>Circumstances</b>: {}</p>\n",
-                               escape_xml(page.diagnosis.circumstances));
-        }
+    std::string const rule = repro.violated.empty() ? "" : repro.violated.front();
+    document.title(repro.verdict == "pass" ? Document::Tone::good : Document::Tone::bad,
+                   repro.verdict,
+                   !rule.empty() && page.is_harmless ? rule + " broken, " + page.headline
+                   : page.headline.empty()           ? repro.scenario_name
+                                                     : page.headline);
+    if (const Moment* const broken = page.timeline.first(Change::violation)) {
+        document.fact("First broken rule,",
+                      {{Piece::Style::link,
+                        fmt::format("event {}, {}", broken->event, seconds_text(broken->time_ns)),
+                        fmt::format("#event={}", broken->event)},
+                       ": " + page.timeline.texts[broken->item]});
     } else if (!repro.summary.empty()) {
-        out += fmt::format("<p>{}</p>\n", escape_xml(repro.summary));
+        document.paragraph({repro.summary});
+    }
+    if (!rule.empty()) {
+        document.fact(rule + " means:", {sentence_of_rule(rule)});
+        document.exhibit(page.diagnosis.exhibit);
+        write_cause(document, page.diagnosis);
     }
     for (const std::string& excuse : page.excuses) {
-        out += fmt::format("<p>{}</p>\n", escape_xml(excuse));
+        document.paragraph({excuse});
     }
-    return out;
 }
 
-std::string identity(const Repro& repro) {
-    std::string violated;
-    for (const std::string& rule : repro.violated) {
-        violated += (violated.empty() ? "" : ", ") + rule;
+void write_picture(Document& document, const RunPage& page) {
+    const Diagnosis& diagnosis = page.diagnosis;
+    PictureFocus focus{.event = diagnosis.event,
+                       .program = program_call(),
+                       .subject = page.subject,
+                       .opens_at = diagnosis.needed ? diagnosis.needed->last_event : 0};
+    if (diagnosis.exhibit.kind == Exhibit::Kind::answer) {
+        focus.request = diagnosis.exhibit.rows.front().back();
     }
-    return html_table({"scenario", "seed", "violated", "signature", "virtual time", "events",
-                       "trace hash", "source"},
-                      {{repro.scenario_name, fmt::format("{:#x}", repro.seed), violated,
-                        repro.signature, seconds_text(repro.virtual_ns),
-                        fmt::format("{}", repro.events), fmt::format("{:016x}", repro.trace_hash),
-                        repro.source + (repro.dirty ? " with local changes" : "")}});
+    if (!diagnosis.messages.empty() && !diagnosis.bystanders && focus.opens_at == 0) {
+        focus.message = diagnosis.messages.front();
+    }
+    ChartView const still =
+        page.repro.violated.empty() ? ChartView{0, page.timeline.end_ns()} : close_up(page);
+    document.heading("The run, event by event");
+    document.html(
+        run_picture(page.timeline, focus, run_chart(page.timeline, still)) +
+        "<p class=\"soft\">Arrows: messages, in the colour of their term; dashed: votes; with a "
+        "red cross: never arrived. Squares: disk writes; filled: synced. Pink line: the life of "
+        "the message. Red line: a broken rule. Red cross on a lane: the rule was broken there, "
+        "or the message was lost there. Arrow keys step, F shows the failure, + and - "
+        "zoom." +
+        (page.timeline.group_clients.empty()
+             ? ""
+             : " Below the brokers, each member of a group has a lane, in the colour of its "
+               "generation and thick while it owns the partition. Circles: joins. Diamonds: "
+               "commits; hollow: unknown outcome; red: refused. Red cross: a crash.") +
+        "</p>\n");
 }
 
-std::string picture(const RunPage& page, bool failed) {
-    PictureFocus focus;
-    focus.event = page.diagnosis.event;
-    focus.opens_at = page.diagnosis.needed ? page.diagnosis.needed->last_event : 0;
-    if (page.diagnosis.exhibit.kind == Exhibit::Kind::answer) {
-        focus.request = page.diagnosis.exhibit.rows.front().back();
+void write_whole_run(Document& document, const RunPage& page) {
+    const Timeline& timeline = page.timeline;
+    document.heading("The whole run");
+    document.html(
+        "<p class=\"soft\">Blue: leads a partition; pale: serves; hollow: has no replica; yellow: "
+        "recovers; dashed: down. Orange: an active fault, dashed if without effect. Red lines: "
+        "violated rules. Point at anything to see what it is.</p>\n" +
+        run_chart(timeline, {0, timeline.end_ns()}));
+    for (std::uint32_t i = 0; i < timeline.partitions.size(); ++i) {
+        document.html(commit_chart(timeline, i));
     }
-    focus.program = program_call();
-    focus.subject = page.subject;
-    if (!page.diagnosis.messages.empty() && !page.diagnosis.bystanders && focus.opens_at == 0) {
-        focus.message = page.diagnosis.messages.front();
+    std::vector<FaultMark> marks;
+    for (const Fault& fault : timeline.faults) {
+        if (fault.effective) {
+            marks.push_back({fault.kind + " " + fault.target, fault.time_ns,
+                             fault.end_ns < 0 ? timeline.end_ns() : fault.end_ns});
+        }
     }
-    std::string const still =
-        run_chart(page.timeline, failed ? close_up(page) : whole_run(page.timeline));
-    return run_picture(page.timeline, focus, still) +
-           "<p class=\"soft\">Arrows: messages, in the colour of their term; dashed: votes; with a "
-           "red cross: never arrived. Squares: disk writes; filled: synced. Pink line: the life of "
-           "the message. Red line: a broken rule. Red cross on a lane: the rule was broken there, "
-           "or the message was lost there. Arrow keys step, F shows the failure, + and - "
-           "zoom." +
-           (page.timeline.group_clients.empty()
-                ? ""
-                : " Below the brokers, each member of a group has a lane, in the colour of its "
-                  "generation and thick while it owns the partition. Circles: joins. Diamonds: "
-                  "commits; hollow: unknown outcome; red: refused. Red cross: a crash.") +
-           "</p>\n";
+    write_clients(document, page.rates, page.ack_gap, marks);
 }
 
-std::string commands(const RunPage& page) {
-    std::string out =
-        html_command(fmt::format("repeat the run; the same run has the trace hash {:016x}",
-                                 page.repro.trace_hash),
-                     fmt::format("{} replay {} --log short", program_call(), page.subject));
-    if (page.repro.verdict == "fail") {  // only a failed run can be explained or shrunk
-        out +=
-            html_command(page.diagnosis.messages.empty() ? "describe what happened"
-                                                         : "describe what happened to the message",
-                         fmt::format("{} explain {}", program_call(), page.subject));
-        out += html_command("find the smallest scenario with this failure",
-                            fmt::format("{} shrink {}", program_call(), page.subject));
+void write_identity(Document& document, const RunPage& page) {
+    const Repro& repro = page.repro;
+    Document::Rows faults;
+    for (const Repro::FaultRow& fault : repro.faults) {
+        faults.push_back({fault.id, fault.kind, fault.target, fault.fate});
     }
-    return out;
+    document.heading(faults.empty() ? "No faults" : "Faults");
+    document.table({"fault", "kind", "target", "result"}, faults);
+    std::string const hash = fmt::format("{:016x}", repro.trace_hash);
+    document.heading("Identity");
+    document.table({"scenario", "seed", "violated", "signature", "virtual time", "events",
+                    "trace hash", "source"},
+                   {{repro.scenario_name, fmt::format("{:#x}", repro.seed),
+                     fmt::to_string(fmt::join(repro.violated, ", ")), repro.signature,
+                     seconds_text(repro.virtual_ns), std::to_string(repro.events), hash,
+                     repro.source + (repro.dirty ? " with local changes" : "")}});
+    auto const command = [&](std::string does, std::string_view verb,
+                             std::string_view options = "") {
+        document.paragraph({std::move(does)});
+        document.code("sh", fmt::format("{} {} {}{}", program_call(), verb, page.subject, options));
+    };
+    document.heading("Commands");
+    command("repeat the run; the same run has the trace hash " + hash, "replay", " --log short");
+    if (repro.verdict == "fail") {  // only a failed run can be explained or shrunk
+        command("describe what happened", "explain");
+        command("find the smallest scenario with this failure", "shrink");
+    }
+}
+
+std::string all_changes(const RunPage& page) {
+    constexpr std::size_t bytes_max = 400'000;
+    LaneFilter filter;
+    if (!page.diagnosis.messages.empty()) {
+        filter.messages = {page.diagnosis.messages.front()};
+    }
+    std::string const lanes = lanes_text(page.timeline, filter);
+    return lanes.size() <= bytes_max
+               ? lanes
+               : lanes.substr(0, lanes.rfind('\n', bytes_max) + 1) +
+                     "(truncated here: replay --log short prints everything)\n";
 }
 
 }  // namespace
 
 std::string run_page(const RunPage& page) {
     const Repro& repro = page.repro;
-    bool const failed = !repro.violated.empty();
-    std::string body = head(page);
-    body += html_section("The run, event by event", picture(page, failed));
-    if (page.futures != nullptr) {
-        body += html_section(
-            "When it became inevitable",
-            fmt::format("<p>{}. How often does that happen if everything after an event is drawn "
-                        "anew?</p>\n{}<p>{}.</p>\n",
-                        escape_xml(page.futures->failure), futures_chart(*page.futures),
-                        escape_xml(futures_sentence(*page.futures))) +
-                (page.futures->deciding_lines.empty() ? ""
-                                                      : html_text(page.futures->deciding_lines)));
+    Document document{Document::Html{
+        .name = fmt::format("{} {} {:#x}", repro.verdict, repro.scenario_name, repro.seed),
+        .style = picture_style()}};
+    write_head(document, page);
+    write_picture(document, page);
+    if (const FutureCurve* const futures = page.futures) {
+        document.heading("When it became inevitable");
+        document.paragraph(
+            {futures->failure +
+             ". How often does that happen if everything after an event is drawn anew?"});
+        document.html(futures_chart(*futures));
+        document.paragraph({futures_sentence(*futures) + "."});
+        if (!futures->deciding_lines.empty()) {
+            document.code("", futures->deciding_lines);
+        }
     }
-    if (!page.story.empty()) {
-        body += html_section("What happened", html_text(page.story));
+    for (const auto& [heading, text] :
+         {std::pair{"What happened", page.story}, {"Where the bug may be", page.suspects}}) {
+        if (!text.empty()) {
+            document.heading(heading);
+            document.code("", text);
+        }
     }
-    if (!page.suspects.empty()) {
-        body += html_section("Where the bug may be", html_text(page.suspects));
+    write_whole_run(document, page);
+    if (!repro.violated.empty() && page.diagnosis.exhibit.kind != Exhibit::Kind::replicas) {
+        write_logs(document, page.timeline, page.diagnosis.event);
     }
-    std::string whole = run_chart(page.timeline, whole_run(page.timeline));
-    for (std::uint32_t i = 0; i < page.timeline.partitions.size(); ++i) {
-        whole += commit_chart(page.timeline, i, whole_run(page.timeline));
+    write_identity(document, page);
+    for (const auto& [caption, text] : {std::pair{"Every state change", all_changes(page)},
+                                        {"Figures", page.figures},
+                                        {"The scenario as it ran", repro.scenario_json}}) {
+        document.begin_fold(caption);
+        document.code("", text);
+        document.end_fold();
     }
-    body += html_section(
-        "The whole run",
-        "<p class=\"soft\">Blue: leads a partition; pale: serves; hollow: has no replica; yellow: "
-        "recovers; dashed: down. Orange: an active fault, dashed if without effect. Red lines: "
-        "violated rules. Point at anything to see what it is.</p>\n" +
-            whole);
-    body += client_section(page.rates, page.ack_gap, fault_marks(page.timeline));
-    if (failed && page.diagnosis.exhibit.kind != Exhibit::Kind::replicas) {
-        body += html_section("Logs at their last commit before the failure",
-                             ends_at(page.timeline, page.diagnosis.event));
-    }
-    body += html_section("Faults", faults_of(repro));
-    body += html_section("Identity", identity(repro));
-    body += html_section("Commands", commands(page));
-    LaneFilter filter;
-    if (!page.diagnosis.messages.empty()) {
-        filter.messages = {page.diagnosis.messages.front()};
-    }
-    std::string lanes = lanes_text(page.timeline, filter);
-    if (lanes.size() > lanes_bytes_max) {
-        lanes.resize(lanes.rfind('\n', lanes_bytes_max) + 1);
-        lanes += "(truncated here: replay --log short prints everything)\n";
-    }
-    body += html_section("Every state change", html_text(lanes), true);
-    body += html_section("Figures", html_text(page.figures), true);
-    body += html_section("The scenario as it ran", html_text(repro.scenario_json), true);
-    return html_page(fmt::format("{} {} {:#x}", repro.verdict, repro.scenario_name, repro.seed),
-                     body, picture_style());
+    return document.finish();
 }
 
 }  // namespace brokersim::reports

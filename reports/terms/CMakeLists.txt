@@ -1,3 +1,3 @@
 brokersim_library(brokersim_terms brokersim::terms NOT_IN_RUNS
-    SOURCES exhibit.cpp rules.cpp
+    SOURCES rules.cpp
     LINK fmt::fmt)

@@ -3,7 +3,6 @@
 
 #include <cstdint>
 #include <string>
-#include <string_view>
 #include <vector>
 
 namespace brokersim::reports {
@@ -20,8 +19,5 @@ struct Exhibit {
     std::vector<std::string> head;               // empty: the first cell labels each row
     std::vector<std::vector<std::string>> rows;  // all have the same number of cells
 };
-
-/// The title and the aligned rows, each line beginning with `indent`. Empty for Kind::none.
-std::string exhibit_text(const Exhibit& exhibit, std::string_view indent);
 
 }  // namespace brokersim::reports

@@ -33,8 +33,9 @@ std::vector<std::string> causes() {
         "lost_on_disk",  "written_twice",  "dedup_lost",        "read_uncommitted",
         "stuck.settle",  "stuck.run",      "stuck.events",      "hang.wall_limit",
         "stuck.group"};
-    for (std::size_t step = 0; step < reports::step_count; ++step) {
-        all.push_back(fmt::format("stuck.{}", reports::name_of(static_cast<reports::Step>(step))));
+    for (std::size_t step = 0; step < reports::station_count; ++step) {
+        all.push_back(
+            fmt::format("stuck.{}", reports::name_of(static_cast<reports::Change>(step))));
     }
     return all;
 }

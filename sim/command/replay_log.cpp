@@ -134,8 +134,8 @@ ReplayLog::Events ReplayLog::filtered_events(const Subject& subject) const {
                 {.diagnose = false, .timeline = &timeline, .excerpt = ExcerptOptions{message_}});
     std::uint32_t const message = find_message(timeline, message_);
     std::vector<std::uint64_t> its;
-    for (const reports::Rung& rung : timeline.rungs) {
-        if (rung.message == message && is_listed(left, rung.event)) {
+    for (const reports::Moment& rung : timeline.moments) {
+        if (rung.has(message) && is_listed(left, rung.event)) {
             its.push_back(rung.event);
         }
     }

@@ -108,9 +108,10 @@ std::expected<ClusterReport, std::string> enumerate_cluster(const ClusterPlan& p
     reports::Timeline timeline;
     std::vector<std::uint64_t> const events = instants_of(plan, &timeline);
     std::set<std::uint32_t> written;
-    for (const reports::Rung& rung : timeline.rungs) {
-        if (rung.step == reports::Step::written && !events.empty() && rung.event <= events.back()) {
-            written.insert(rung.message);
+    for (const reports::Moment& moment : timeline.moments) {
+        if (moment.change == reports::Change::written && !events.empty() &&
+            moment.event <= events.back()) {
+            written.insert_range(moment.messages());
         }
     }
     report.written = written.size();

@@ -81,6 +81,12 @@ std::string seconds(std::int64_t nanoseconds) {
     return fmt::format("{}.{:03} s", nanoseconds / 1'000'000'000, nanoseconds / 1'000'000 % 1'000);
 }
 
+std::string exhibit_text(const reports::Exhibit& exhibit, std::string indent) {
+    reports::Document document{reports::Document::Text{std::move(indent)}};
+    document.exhibit(exhibit);
+    return document.finish();
+}
+
 std::string excuse_text(const std::vector<std::string>& excuses) {
     std::string text;
     for (const std::string& excuse : excuses) {
@@ -231,12 +237,12 @@ std::string report_text(const RunResult& result) {
                             violation.event, seconds(violation.time.nanoseconds()), violation.node,
                             violation.incarnation, violation.text,
                             violation.times > 1 ? fmt::format(" ({} times)", violation.times) : "");
-        text += reports::exhibit_text(violation.exhibit, "    ");
+        text += exhibit_text(violation.exhibit, "    ");
     }
     text += excuse_text(excuses_of(result, SIZE_MAX));
     if (result.stuck) {
         broker::append_text(text, "  STUCK {}: {}\n", result.stuck->id, result.stuck->text);
-        text += reports::exhibit_text(result.stuck->exhibit, "    ");
+        text += exhibit_text(result.stuck->exhibit, "    ");
     }
     text += ack_gap_line(result, "  ");
     if (result.judged) {
@@ -427,13 +433,12 @@ std::string verdict_text(const RunResult& result) {
         const Violation& violation = result.violations[i];
         broker::append_text(text, "  {} at event {}, {}: {}\n", violation.id, violation.event,
                             seconds(violation.time.nanoseconds()), violation.text);
-        text += i == 0 ? reports::exhibit_text(violation.exhibit, "    ") : "";
+        text += i == 0 ? exhibit_text(violation.exhibit, "    ") : "";
         rules.push_back(violation.id);
     }
     if (result.stuck) {
         broker::append_text(text, "  STUCK {}: {}\n", result.stuck->id, result.stuck->text);
-        text +=
-            result.violations.empty() ? reports::exhibit_text(result.stuck->exhibit, "    ") : "";
+        text += result.violations.empty() ? exhibit_text(result.stuck->exhibit, "    ") : "";
         rules.push_back(result.stuck->id);
     }
     if (!result.judgement.anomalies.empty()) {
@@ -444,17 +449,9 @@ std::string verdict_text(const RunResult& result) {
                             same > 1 ? fmt::format(" (and {} more)", same - 1) : "");
         rules.push_back(reports::code_name(first.code));
     }
-    text += result.diagnosis.needed ? reports::needed_text(*result.diagnosis.needed, "  ") : "";
-    if (!result.diagnosis.why.empty()) {
-        broker::append_text(text, "  {} {}\n", result.diagnosis.group ? "before:" : "because",
-                            result.diagnosis.why);
-    }
-    if (!result.diagnosis.mechanism.empty()) {
-        broker::append_text(text, "  mechanism {}\n", result.diagnosis.mechanism);
-    }
-    if (!result.diagnosis.circumstances.empty()) {
-        broker::append_text(text, "  circumstances: {}\n", result.diagnosis.circumstances);
-    }
+    reports::Document cause{reports::Document::Text{"  "}};
+    reports::write_cause(cause, result.diagnosis);
+    text += cause.finish();
     text += legend_text(rules);
     if (!result.signature.empty()) {
         broker::append_text(text, "  signature {}\n", result.signature);

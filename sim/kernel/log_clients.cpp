@@ -9,8 +9,8 @@
 
 namespace brokersim {
 
+using reports::Change;
 using reports::OpType;
-using reports::Step;
 
 const SystemClients::Kind LogClients::kind = {
     [](const RunConfig& config) {  // the last one is the final reader
@@ -177,8 +177,7 @@ void LogClients::attempt(Client& client) {
 void LogClients::send(Client& client) {
     const Request& request = *client.request;
     client.is_sent = true;
-    requests_.rung(request,
-                   {.step = Step::sent, .attempt = client.attempts, .to_broker = client.host + 1});
+    requests_.rung(request, {.change = Change::sent, .peer = client.host + 1});
     requests_.send(*client.connection, request);
 }
 
@@ -203,7 +202,7 @@ void LogClients::on_answer(Client& client, const Answer& answer) {
     if (!answer.failure && request.message) {
         auto const offset = static_cast<std::int64_t>(answer.offset);
         requests_.rung(request,
-                       {.step = Step::acked, .offset = offset, .to_broker = client.host + 1});
+                       {.change = Change::acked, .offset = offset, .peer = client.host + 1});
         end_append(client, OpType::ok, offset);
         probed_ = client.role == Client::Role::prober ? answer.offset : probed_;
         go_on(client);

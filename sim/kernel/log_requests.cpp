@@ -12,7 +12,7 @@
 
 namespace brokersim {
 
-using reports::Step;
+using reports::Change;
 
 void LogRequests::rung(const Request& request, const reports::Rung& rung) const {
     if (request.message && run_.trace.observer() != nullptr) {
@@ -52,7 +52,7 @@ void LogRequests::on_request(const Work& work) {
                                              request.from);
     });
     rung(request,
-         {.step = Step::received, .node = node.id(), .incarnation = node.host.incarnation});
+         {.change = Change::received, .node = node.id(), .incarnation = node.host.incarnation});
     node.life.open_requests += request.message ? 1U : 0U;
     nodes_.step(node, [this, &node, id, request] {
         auto const done = [this, &node, id, request,
@@ -100,7 +100,7 @@ void LogRequests::answer(SystemNode& node, std::uint32_t connection, const Reque
                                    request.message->producer, request.message->sequence,
                                    answer.offset);
             });
-            rung(request, {.step = Step::ack_sent,
+            rung(request, {.change = Change::ack_sent,
                            .node = node.id(),
                            .incarnation = node.host.incarnation,
                            .offset = static_cast<std::int64_t>(answer.offset)});

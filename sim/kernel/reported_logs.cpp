@@ -14,7 +14,6 @@ namespace brokersim {
 namespace {
 
 using reports::Change;
-using reports::Step;
 
 ReportedLog empty_log(std::size_t nodes) {
     ReportedLog log;
@@ -61,14 +60,14 @@ void ReportedLogs::moment(std::uint32_t node, Change change) const {
                              .incarnation = own.incarnation,
                              .partition = of_.log,
                              .term = own.term,
-                             .committed = own.committed,
+                             .index = own.committed,
                              .synced = own.stored,
-                             .appended = own.last()});
+                             .last = own.last()});
     }
 }
 
-void ReportedLogs::rungs(std::uint32_t node, const ReportedLog& of, Step step, std::uint64_t after,
-                         std::uint64_t last) const {
+void ReportedLogs::rungs(std::uint32_t node, const ReportedLog& of, Change step,
+                         std::uint64_t after, std::uint64_t last) const {
     RunObserver* const observer = trace_.observer();
     if (observer == nullptr || !log(node).is_recovered) {
         return;
@@ -76,12 +75,12 @@ void ReportedLogs::rungs(std::uint32_t node, const ReportedLog& of, Step step, s
     for (std::uint64_t index = std::max(after, of.start) + 1; index <= last; ++index) {
         const ReportedLog::Entry& entry = of.at(index);
         for (const reports::TracedMessage& message : entry.messages) {
-            observer->on_rung(message, {.step = step,
+            observer->on_rung(message, {.change = step,
                                         .node = node,
                                         .incarnation = of.incarnation,
                                         .partition = of_.log,
-                                        .index = index,
-                                        .term = entry.term});
+                                        .term = entry.term,
+                                        .index = index});
         }
     }
 }
@@ -107,7 +106,7 @@ void ReportedLogs::on_recovered(std::uint32_t node) {
     while (kept < before.last() && own.covers(kept + 1, before.at(kept + 1).term)) {
         ++kept;
     }
-    rungs(node, before, Step::lost, kept, before.last());
+    rungs(node, before, Change::lost, kept, before.last());
     std::uint64_t const missing = std::min(kept, own.last()) + 1;
     require("R24.lost", before.stored < missing, node, missing,
             "had stored its log up to entry {}, and recovered it without entry {}", before.stored,
@@ -195,7 +194,7 @@ void ReportedLogs::appended(std::uint32_t node, std::uint64_t index, std::uint64
     if (trace_.observer() != nullptr) {
         own.entries.back().messages = of_.messages_in(data);
     }
-    rungs(node, own, Step::appended, index - 1, index);
+    rungs(node, own, Change::appended, index - 1, index);
 }
 
 void ReportedLogs::truncated(std::uint32_t node, std::uint64_t index) {
@@ -212,7 +211,7 @@ void ReportedLogs::truncated(std::uint32_t node, std::uint64_t index) {
     require("R13", index > own.committed && !is_owed, node, index,
             "truncates entry {}, which is committed", index);
     std::uint64_t const kept = std::max(index, own.start + 1) - 1;
-    rungs(node, own, Step::truncated, kept, own.last());
+    rungs(node, own, Change::truncated, kept, own.last());
     own.entries.resize(kept - own.start);
     own.stored = std::min(own.stored, kept);
     own.committed = std::min(own.committed, kept);
@@ -265,7 +264,7 @@ void ReportedLogs::stored(std::uint32_t node, std::uint64_t index) {
             known->second.stored_by |= 1U << node;
         }
     }
-    rungs(node, own, Step::synced, own.stored, index);
+    rungs(node, own, Change::synced, own.stored, index);
     own.stored = index;
 }
 
@@ -302,9 +301,9 @@ void ReportedLogs::committed(std::uint32_t node, std::uint64_t index) {
                 "commits entry {} of term {}; the committed one is of term {}", next, term,
                 commit.term);
     }
-    rungs(node, own, Step::committed, own.committed, index);
+    rungs(node, own, Change::committed, own.committed, index);
     own.committed = index;
-    moment(node, Change::committed);
+    moment(node, Change::commit_moved);
     of_.announce("raft_committed", node);
 }
 

@@ -122,8 +122,8 @@ private:
     void moment(std::uint32_t node, reports::Change change) const;
     /// Tells the observer that the messages in the entries after `after`, up to `last`, have passed
     /// a station.
-    void rungs(std::uint32_t node, const ReportedLog& log, reports::Step step, std::uint64_t after,
-               std::uint64_t last) const;
+    void rungs(std::uint32_t node, const ReportedLog& log, reports::Change step,
+               std::uint64_t after, std::uint64_t last) const;
 
     Of of_;
     Violations& violations_;

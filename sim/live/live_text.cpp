@@ -4,8 +4,7 @@
 #include "broker_core/base/append_text.h"
 #include "files/escape.h"
 #include "reports/check.h"
-#include "reports/pages/client_chart.h"
-#include "reports/pages/page.h"
+#include "reports/pages/charts.h"
 #include "sim/findings/run_text.h"
 
 #include <fmt/format.h>
@@ -66,13 +65,14 @@ std::string live_page(const LiveOutcome& outcome) {
         }
     }
     std::ranges::stable_sort(marks, {}, &reports::FaultMark::from_ns);
-    std::string const title = fmt::format("{} on real brokers", result.scenario);
-    return reports::html_page(
-        title, fmt::format("<h1><span class=\"verdict {}\">{}</span> {}</h1>\n",
-                           result.verdict == RunVerdict::pass ? "good" : "bad",
-                           name_of(result.verdict), escape_xml(title)) +
-                   reports::client_section(result.send_rates, result.ack_gap, marks) +
-                   reports::html_section("Report", reports::html_text(live_report(outcome))));
+    using reports::Document;
+    Document page{Document::Html{.style = "body{overflow-wrap:anywhere}"}};
+    page.title(result.verdict == RunVerdict::pass ? Document::Tone::good : Document::Tone::bad,
+               name_of(result.verdict), result.scenario + " on real brokers");
+    reports::write_clients(page, result.send_rates, result.ack_gap, marks);
+    page.heading("Report");
+    page.code("", live_report(outcome));
+    return page.finish();
 }
 
 std::string live_report(const LiveOutcome& outcome) {

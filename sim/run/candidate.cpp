@@ -46,9 +46,9 @@ bool has_failed(const RunResult& run) {
 void add_signature(const Scenario& scenario, RunResult& failed,
                    std::optional<reports::Timeline> timeline = {}) {
     if (!timeline) {
-        timeline = observe(scenario, failed.seed, {}, failed);
+        timeline = observe(scenario, {}, failed);
     }
-    find_signature(scenario, failed.seed, {}, *timeline, failed);
+    find_signature(scenario, {}, *timeline, failed);
 }
 
 std::vector<std::uint64_t> seeds_after(std::uint64_t from, std::uint64_t count) {
@@ -121,7 +121,7 @@ RunResult Candidates::run_within(const Scenario& scenario, std::uint64_t seed, G
     options.excerpt.emplace();
     return timeline == nullptr
                ? play(scenario, seed, options, nullptr)
-               : play_observed(scenario, seed, options, StoryDetail::messages, *timeline);
+               : play_observed(scenario, seed, options, LogDetail::messages, *timeline);
 }
 
 Candidates::Match Candidates::match(const Scenario& scenario, std::uint64_t seed, Grow grow,

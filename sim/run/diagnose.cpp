@@ -4,8 +4,8 @@
 #include "faults/mutant_table.h"
 #include "reports/check.h"
 #include "reports/diagnosis/explain.h"
+#include "sim/run/ddmin.h"
 #include "sim/run/linked_broker.h"
-#include "sim/run/needed_faults.h"
 #include "sim/run/play.h"
 
 #include <fmt/core.h>
@@ -17,15 +17,10 @@
 namespace brokersim {
 namespace {
 
-/// The name of the planted bug; empty if none is planted.
-std::string mutant_named(const std::string& plant) {
-    const MutantRow* const row = find_mutant(plant);
-    return row == nullptr ? plant : std::string{row->name};
-}
-
 reports::Failure failure_of(const Scenario& scenario, const RunResult& result) {
     reports::Failure failure;
-    failure.mutant = mutant_named(scenario.plant);
+    const MutantRow* const planted = find_mutant(scenario.plant);
+    failure.mutant = planted == nullptr ? scenario.plant : std::string{planted->name};
     failure.violated = result.violated.front();
     if (!result.violations.empty() && result.violations.front().id == failure.violated) {
         const Violation& first = result.violations.front();
@@ -51,15 +46,6 @@ reports::Failure failure_of(const Scenario& scenario, const RunResult& result) {
     return failure;
 }
 
-/// The name and description of the first symptom's mechanism; empty if none is known.
-std::string mechanism_text(const RunResult& result) {
-    if (result.symptoms.empty() || result.symptoms.front().mechanisms.empty()) {
-        return "";
-    }
-    Mechanism const mechanism = result.symptoms.front().mechanisms.first();
-    return fmt::format("{}: {}", name_of(mechanism), words_of(mechanism));
-}
-
 /// Returns options that repeat a run with the given fault plan.
 RunOptions like(const RunOptions& options, const std::vector<Element>& plan) {
     RunOptions again;
@@ -83,16 +69,17 @@ private:
     bool is_violated_ = false;
 };
 
-/// Plays the run up to its first violation, or else to its end.
-RunResult play_until_violation(const Scenario& scenario, std::uint64_t seed, RunOptions options) {
+/// Whether the run with this plan breaks the same rule first. Adds the events that it played.
+bool fails_alike(const Scenario& scenario, const RunOptions& options, const RunResult& failed,
+                 const std::vector<Element>& plan, std::uint64_t& events) {
     UntilViolation watch;
+    RunOptions again = like(options, plan);
     // Without invariants a result lists no violations, although some rules are still checked.
-    options.watch = options.checks.invariants ? &watch : nullptr;
-    return play(scenario, seed, options, nullptr);
-}
-
-bool fails_first_with(const RunResult& run, std::string_view rule) {
-    return (run.ended_by_watch || run.verdict == RunVerdict::fail) && run.violated.front() == rule;
+    again.watch = options.checks.invariants ? &watch : nullptr;
+    RunResult const run = play(scenario, failed.seed, again, nullptr);
+    events += run.events;
+    return (run.ended_by_watch || run.verdict == RunVerdict::fail) &&
+           run.violated.front() == failed.violated.front();
 }
 
 /// Whether the failure is a lack of progress.
@@ -103,31 +90,30 @@ bool has_stalled(const RunResult& result) {
 }
 
 /// Gives an event to each violation that was found in the history, and so has only a time.
-void date_violations(const StoryRecord& story, RunResult& result) {
+void date_violations(const LogRecorder& log, RunResult& result) {
     for (Violation& violation : result.violations) {
-        if (violation.event > 0) {
-            continue;
+        if (violation.event == 0) {
+            log.moments.for_each([&](const reports::Moment& moment) {
+                if (moment.count > 0 &&
+                    (violation.event == 0 || moment.time_ns <= violation.time.nanoseconds())) {
+                    violation.event = moment.event;
+                }
+            });
         }
-        story.rungs.for_each([&](const reports::Rung& rung) {
-            if (violation.event == 0 || rung.time_ns <= violation.time.nanoseconds()) {
-                violation.event = rung.event;
-            }
-        });
     }
 }
 
-reports::Moment& mark(reports::Timeline& timeline, std::uint64_t event, std::int64_t time_ns,
-                      std::string text) {
-    reports::Moment moment{reports::Change::violation, event, time_ns};
-    moment.text = std::move(text);
-    auto const after = std::upper_bound(
-        timeline.moments.begin(), timeline.moments.end(), event,
-        [](std::uint64_t wanted, const reports::Moment& one) { return wanted < one.event; });
-    return *timeline.moments.insert(after, std::move(moment));
+/// Adds a violation behind the other moments of its event.
+void mark(reports::Timeline& timeline, reports::Moment moment, std::string text) {
+    moment.change = reports::Change::violation;
+    moment.item = timeline.add_text(std::move(text));
+    timeline.moments.insert(
+        std::ranges::upper_bound(timeline.moments, moment.event, {}, &reports::Moment::event),
+        moment);
 }
 
-/// Adds a mark to the timeline for a failure that only the judge saw, at the event where the
-/// message was lost, skipped or duplicated.
+/// Marks a failure that only the judge saw, at the event where the message was lost, skipped or
+/// duplicated.
 void mark_anomaly(const RunResult& result, reports::Timeline& timeline) {
     const reports::Diagnosis& diagnosis = result.diagnosis;
     if (!result.violations.empty() || result.judgement.anomalies.empty() ||
@@ -136,169 +122,180 @@ void mark_anomaly(const RunResult& result, reports::Timeline& timeline) {
     }
     const reports::Finding& first = result.judgement.anomalies.front();
     if (reports::code_name(first.code) == result.violated.front()) {
-        mark(timeline, diagnosis.event, diagnosis.time_ns,
-             result.violated.front() + ": " + reports::in_words(first))
-            .partition = diagnosis.group ? diagnosis.group->partition.value_or(0)
-                                         : timeline.messages[diagnosis.messages.front()].partition;
+        mark(
+            timeline,
+            {.partition = diagnosis.group ? diagnosis.group->partition.value_or(0)
+                                          : timeline.messages[diagnosis.messages.front()].partition,
+             .event = diagnosis.event,
+             .time_ns = diagnosis.time_ns},
+            result.violated.front() + ": " + reports::in_words(first));
     }
-}
-
-void mark_fault_results(const RunResult& result, reports::Timeline& timeline) {
-    for (reports::Fault& fault : timeline.faults) {
-        for (const FaultLine& line : result.faults) {
-            if (line.id == fault.id) {
-                fault.effective = line.fate == ElementFate::effective;
-                fault.target = line.target;
-            }
-        }
-    }
-}
-
-void mark_violations(const RunResult& result, reports::Timeline& timeline) {
-    for (const Violation& violation : result.violations) {
-        reports::Moment& moment = mark(timeline, violation.event, violation.time.nanoseconds(),
-                                       violation.id + ": " + violation.text);
-        moment.node = violation.node;
-        moment.incarnation = violation.incarnation;
-        moment.partition = violation.partition;
-    }
-    if (result.stuck) {
-        mark(timeline, result.stuck->event, result.stuck->at.nanoseconds(),
-             result.stuck->id + ": " + result.stuck->text)
-            .partition = result.stuck->partition.value_or(broker::PartitionId{}).value();
-    }
-}
-
-/// The messages whose steps reports::diagnose() and the explanation may read. May hold duplicates.
-std::vector<std::uint32_t> suspects_of(const StoryRecord& story, const reports::Failure& failure,
-                                       const reports::Judgement& judgement) {
-    std::vector<std::uint32_t> suspects = reports::judged_messages(story.outline, judgement);
-    suspects.resize(std::min(suspects.size(), reports::explained_messages_max));
-    story.rungs.for_each([&](const reports::Rung& rung) {
-        if (rung.event == failure.event || reports::concerns(failure, rung)) {
-            suspects.push_back(rung.message);
-        }
-    });
-    std::optional<reports::Rung> const waiting = reports::newest_unanswered(
-        story.outline.messages.size(), [&](const auto& visit) { story.rungs.for_each(visit); });
-    if (waiting) {
-        suspects.push_back(waiting->message);
-    }
-    return suspects;
 }
 
 /// Returns the excerpt around the failure, or that of the beginning if the run did not fail.
 reports::Timeline excerpt_for(const Scenario& scenario, const RunResult& result,
-                              const StoryRecord& story, const ExcerptOptions& options) {
-    std::vector<std::uint32_t> messages;
+                              const LogRecorder& log, const ExcerptOptions& options) {
+    std::vector<std::uint32_t> messages;  // whose stations the reports may read
+    auto const around = [&](std::uint64_t event, bool is_quiet) {
+        return log.timeline({{event - std::min(event, reports::near_events),
+                              event + reports::near_events, is_quiet}},
+                            messages);
+    };
     std::uint64_t event = 0;
     if (result.verdict == RunVerdict::fail && !result.ended_by_watch) {
         reports::Failure const failure = failure_of(scenario, result);
-        messages = suspects_of(story, failure, result.judgement);
-        // A failure found in the clients' history has no event number, so derive one from what
-        // happened to the affected messages.
+        messages = reports::judged_messages(log.tables, result.judgement);
+        messages.resize(std::min(messages.size(), reports::explained_messages_max));
+        log.moments.for_each([&](const reports::Moment& moment) {
+            if (moment.event == failure.event || reports::concerns(failure, moment)) {
+                std::ranges::copy(moment.messages(), std::back_inserter(messages));
+            }
+        });
+        if (auto const waiting = reports::newest_unanswered(
+                log.tables.messages.size(),
+                [&](const auto& visit) { log.moments.for_each(visit); })) {
+            messages.push_back(waiting->item);
+        }
+        // A failure in the clients' history has no event, so its messages must tell one.
         event = failure.event > 0
                     ? failure.event
-                    : reports::diagnose(excerpt_of(story, 0, messages), failure, result.judgement)
-                          .event;
+                    : reports::diagnose(around(0, false), failure, result.judgement).event;
     }
-    if (busy_rows_of(story) < options.rows_min) {
-        return quiet_excerpt_of(story, event);
-    }
-    if (std::optional<std::uint32_t> const named = story.outline.find(options.message)) {
+    if (std::optional<std::uint32_t> const named = log.tables.find(options.message)) {
         messages.push_back(*named);
     }
-    return excerpt_of(story, event, messages);
+    return around(event, log.busy_moments() < options.rows_min);
 }
 
-reports::Timeline timeline_of(const Scenario& scenario, RunResult& result, const StoryRecord& story,
+/// The log of a run, or an excerpt, with what only its result knows: which faults were effective,
+/// and where rules were violated.
+reports::Timeline timeline_of(const Scenario& scenario, RunResult& result, const LogRecorder& log,
                               const std::optional<ExcerptOptions>& excerpt) {
-    date_violations(story, result);
-    reports::Timeline timeline = excerpt && rows_of(story) >= excerpt->rows_min
-                                     ? excerpt_for(scenario, result, story, *excerpt)
-                                     : whole_timeline(story);
-    mark_fault_results(result, timeline);
-    mark_violations(result, timeline);
+    date_violations(log, result);
+    reports::Timeline timeline = excerpt && log.moments.size() >= excerpt->rows_min
+                                     ? excerpt_for(scenario, result, log, *excerpt)
+                                     : log.timeline();
+    for (reports::Fault& fault : timeline.faults) {
+        if (auto const line = std::ranges::find(result.faults, fault.id, &FaultLine::id);
+            line != result.faults.end()) {
+            fault.effective = line->fate == ElementFate::effective;
+            fault.target = line->target;
+        }
+    }
+    for (const Violation& violation : result.violations) {
+        mark(timeline,
+             {.node = violation.node,
+              .incarnation = violation.incarnation,
+              .partition = violation.partition,
+              .event = violation.event,
+              .time_ns = violation.time.nanoseconds()},
+             violation.id + ": " + violation.text);
+    }
+    if (const std::optional<Stuck>& stuck = result.stuck) {
+        mark(timeline,
+             {.partition = stuck->partition.value_or(broker::PartitionId{}).value(),
+              .event = stuck->event,
+              .time_ns = stuck->at.nanoseconds()},
+             stuck->id + ": " + stuck->text);
+    }
     return timeline;
 }
 
-std::pair<RunResult, StoryRecord> play_with_story(const Scenario& scenario, std::uint64_t seed,
-                                                  const RunOptions& options, StoryDetail detail) {
-    std::unique_ptr<ClientStory> const story =
-        scenario.system == nullptr ? linked_broker().story(detail, spill_file_for(options))
-                                   : std::make_unique<ClientStory>(detail, spill_file_for(options));
-    RunResult result = play(scenario, seed, options, story.get());
-    return {std::move(result), story->take()};
+std::unique_ptr<LogRecorder> recorder_for(const Scenario& scenario, const RunOptions& options,
+                                          LogDetail detail) {
+    return scenario.system == nullptr
+               ? linked_broker().recorder(detail, spill_file_for(options))
+               : std::make_unique<LogRecorder>(detail, spill_file_for(options));
 }
 
-void set_needed_faults(const Scenario& scenario, const RunOptions& options,
-                       const reports::Timeline& timeline, RunResult& result) {
-    auto const fails = [&](const std::vector<Element>& plan, std::uint64_t& events) {
-        RunResult const run = play_until_violation(scenario, result.seed, like(options, plan));
-        events += run.events;
-        return fails_first_with(run, result.violated.front());
+/// Finds the faults without which a cluster would not have stalled. The latest fault is a poor
+/// guess, since a cluster often stops long before it. So this plays the run again without parts of
+/// its plan, for about two seconds of processor time.
+reports::NeededFaults needed_faults(const Scenario& scenario, const RunOptions& options,
+                                    const reports::Timeline& timeline, const RunResult& failed) {
+    constexpr std::uint64_t events_max = 1'500'000;
+    std::uint64_t events = 0;
+    auto const is_spent = [&] { return events > events_max; };
+    auto const holds = [&](const std::vector<Element>& plan) {
+        return !is_spent() && fails_alike(scenario, options, failed, plan, events);
     };
-    result.diagnosis.needed = find_needed_faults(result, timeline, fails);
+    std::vector<reports::Fault> struck = timeline.faults;  // in the order in which they began
+    std::erase_if(struck, [&](const reports::Fault& fault) {
+        return !fault.effective || fault.event > failed.diagnosis.event;
+    });
+    std::vector<Element> plan = failed.plan;
+    std::erase_if(plan, [&](const Element& element) {
+        return !std::ranges::contains(struck, element.id, &reports::Fault::id);
+    });
+    if (plan.size() < failed.plan.size() && !holds(plan)) {
+        plan = failed.plan;
+    }
+    plan = ddmin(std::move(plan), is_spent, holds);
+    reports::NeededFaults needed{.planned = failed.plan.size(), .is_minimal = !is_spent()};
+    for (const reports::Fault& fault : struck) {
+        if (std::ranges::contains(plan, fault.id, &Element::id)) {
+            needed.sentences.push_back(fmt::format(
+                "{}{}{} at {}{} ({})", fault.kind, fault.target.empty() ? "" : " on ", fault.target,
+                reports::seconds_text(fault.time_ns),
+                fault.end_ns > fault.time_ns ? " until " + reports::seconds_text(fault.end_ns) : "",
+                fault.meaning));
+            needed.last_event = fault.event;
+        }
+    }
+    return needed;
 }
 
 }  // namespace
 
 void add_needed_faults(const Scenario& scenario, const RunOptions& options, RunResult& result) {
     if (result.verdict == RunVerdict::fail && !result.ended_by_watch && has_stalled(result)) {
-        set_needed_faults(scenario, options, observe(scenario, result.seed, options, result),
-                          result);
+        result.diagnosis.needed =
+            needed_faults(scenario, options, observe(scenario, options, result), result);
     }
 }
 
 RunResult play_observed(const Scenario& scenario, std::uint64_t seed, const RunOptions& options,
-                        StoryDetail detail, reports::Timeline& timeline) {
-    auto [result, story] = play_with_story(scenario, seed, options, detail);
-    timeline = timeline_of(scenario, result, story, options.excerpt);
-    return std::move(result);
+                        LogDetail detail, reports::Timeline& timeline) {
+    std::unique_ptr<LogRecorder> const log = recorder_for(scenario, options, detail);
+    RunResult result = play(scenario, seed, options, log.get());
+    timeline = timeline_of(scenario, result, *log, options.excerpt);
+    return result;
 }
 
-reports::Timeline observe(const Scenario& scenario, std::uint64_t seed, const RunOptions& options,
-                          RunResult& result) {
+reports::Timeline observe(const Scenario& scenario, const RunOptions& options, RunResult& result) {
     RunOptions again = like(options, result.plan);
     again.judge = false;  // `result` already holds the judge's verdict
-    return timeline_of(scenario, result,
-                       play_with_story(scenario, seed, again, StoryDetail::probes).second,
-                       options.excerpt.value_or(ExcerptOptions{}));
+    std::unique_ptr<LogRecorder> const log = recorder_for(scenario, again, LogDetail::probes);
+    play(scenario, result.seed, again, log.get());
+    return timeline_of(scenario, result, *log, options.excerpt.value_or(ExcerptOptions{}));
 }
 
-void find_signature(const Scenario& scenario, std::uint64_t seed, const RunOptions& options,
+void find_signature(const Scenario& scenario, const RunOptions& options,
                     const reports::Timeline& timeline, RunResult& result) {
     reports::Failure const failure = failure_of(scenario, result);
     result.diagnosis = reports::diagnose(timeline, failure, result.judgement);
-    std::vector<Element> rest = result.plan;
-    auto const named = std::find_if(rest.begin(), rest.end(), [&](const Element& element) {
-        return element.id == result.diagnosis.fault;
-    });
     if (!result.diagnosis.fault.empty()) {
-        if (named != rest.end()) {
-            FaultKind const kind = named->kind;
-            std::erase_if(rest, [=](const Element& element) { return element.kind == kind; });
-        }
-        if (fails_first_with(play_until_violation(scenario, seed, like(options, rest)),
-                             failure.violated)) {
-            reports::leave_out_fault(result.diagnosis, failure);
+        auto const named = std::ranges::find(result.plan, result.diagnosis.fault, &Element::id);
+        std::vector<Element> rest = result.plan;
+        std::erase_if(rest, [&](const Element& element) {
+            return named != result.plan.end() && element.kind == named->kind;
+        });
+        if (std::uint64_t events = 0; fails_alike(scenario, options, result, rest, events)) {
+            reports::attribute(result.diagnosis, failure, nullptr);
         }
     }
     result.signature = result.diagnosis.signature;
 }
 
-void diagnose(const Scenario& scenario, std::uint64_t seed, const RunOptions& options,
-              reports::Timeline& timeline, RunResult& result) {
-    find_signature(scenario, seed, options, timeline, result);
-    result.diagnosis.why = reports::cause_sentence(timeline, result.diagnosis);
-    // Adds the message's id, because the judge may report a different one if several were lost.
-    if (!result.diagnosis.why.empty() && !result.diagnosis.group) {
-        result.diagnosis.why +=
-            fmt::format(" (message {})", timeline.message_id(result.diagnosis.messages.front()));
+void diagnose(const Scenario& scenario, const RunOptions& options, reports::Timeline& timeline,
+              RunResult& result) {
+    find_signature(scenario, options, timeline, result);
+    if (!result.symptoms.empty() && !result.symptoms.front().mechanisms.empty()) {
+        Mechanism const mechanism = result.symptoms.front().mechanisms.first();
+        result.diagnosis.mechanism = fmt::format("{}: {}", name_of(mechanism), words_of(mechanism));
     }
-    result.diagnosis.mechanism = mechanism_text(result);
     if (options.find_needed_faults && has_stalled(result)) {
-        set_needed_faults(scenario, options, timeline, result);
+        result.diagnosis.needed = needed_faults(scenario, options, timeline, result);
     }
     mark_anomaly(result, timeline);
     result.diagnosis.last_changes = reports::changes_before_failure(timeline);

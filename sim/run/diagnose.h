@@ -2,26 +2,25 @@
 #pragma once
 
 #include "sim/run.h"
-#include "sim/run/client_story.h"
+#include "sim/run/log_recorder.h"
 
 namespace brokersim {
 
 /// Plays a run, and writes its story, or the excerpt that the options ask for, to `timeline`. The
 /// story says which faults were effective, and where rules were violated.
 RunResult play_observed(const Scenario& scenario, std::uint64_t seed, const RunOptions& options,
-                        StoryDetail detail, reports::Timeline& timeline);
+                        LogDetail detail, reports::Timeline& timeline);
 /// Plays the failed run again, observed. Returns its story; of a long run, an excerpt. Sets
 /// the event of each violation that has only a time.
-reports::Timeline observe(const Scenario& scenario, std::uint64_t seed, const RunOptions& options,
-                          RunResult& result);
+reports::Timeline observe(const Scenario& scenario, const RunOptions& options, RunResult& result);
 
 /// Sets the signature of the result. It names the kind of fault that the failure needs. That is
 /// tested by playing the run without this kind, because one fault can often replace another.
-void find_signature(const Scenario& scenario, std::uint64_t seed, const RunOptions& options,
+void find_signature(const Scenario& scenario, const RunOptions& options,
                     const reports::Timeline& timeline, RunResult& result);
 /// Sets the signature, and the diagnosis that explains it to people.
-void diagnose(const Scenario& scenario, std::uint64_t seed, const RunOptions& options,
-              reports::Timeline& timeline, RunResult& result);
+void diagnose(const Scenario& scenario, const RunOptions& options, reports::Timeline& timeline,
+              RunResult& result);
 /// Does for a diagnosed run what RunOptions::find_needed_faults would have done.
 void add_needed_faults(const Scenario& scenario, const RunOptions& options, RunResult& result);
 

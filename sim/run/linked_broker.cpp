@@ -2,7 +2,6 @@
 #include "sim/run/linked_broker.h"
 
 #include "sim/run/play.h"
-#include "sim/run/story.h"
 #include "sim/world/world.h"
 
 namespace brokersim {
@@ -27,11 +26,7 @@ RunResult play_broker(const Scenario& scenario, const RunConfig& config, const R
 }  // namespace
 
 LinkedBroker linked_broker() {
-    return {
-        &play_broker,
-        [](StoryDetail detail, std::shared_ptr<SpillFile> file) -> std::unique_ptr<ClientStory> {
-            return std::make_unique<Story>(detail, std::move(file));
-        }};
+    return {&play_broker, &broker_recorder};
 }
 
 }  // namespace brokersim

@@ -4,7 +4,7 @@
 
 #include "scenarios/src/format/run_config.h"
 #include "sim/run.h"
-#include "sim/run/client_story.h"
+#include "sim/run/log_recorder.h"
 
 #include <memory>
 
@@ -13,7 +13,7 @@ namespace brokersim {
 struct LinkedBroker {
     RunResult (*play)(const Scenario& scenario, const RunConfig& config, const RunOptions& options,
                       Trace& trace);
-    std::unique_ptr<ClientStory> (*story)(StoryDetail detail, std::shared_ptr<SpillFile> file);
+    decltype(&broker_recorder) recorder;
 };
 
 /// The library brokersim::run defines this. Without it, the parser accepts no scenario of the

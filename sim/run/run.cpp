@@ -1,13 +1,18 @@
 // Runs a scenario, and diagnoses the run if it failed.
 #include "sim/run/run.h"
 
+#include "reports/diagnosis/diagnosis.h"
 #include "reports/judge.h"
 #include "scenarios/src/format/properties.h"
-#include "sim/run/determinism.h"
+#include "sim/engine/work_text.h"
+#include "sim/observer.h"
+#include "sim/run.h"
 #include "sim/run/diagnose.h"
 #include "sim/run/play.h"
 #include "sim/run/stages.h"
 #include "sim/run/verdict.h"
+
+#include <fmt/core.h>
 
 #include <algorithm>
 
@@ -15,6 +20,59 @@ namespace brokersim {
 namespace {
 
 bool trusts_plants = false;
+
+class EventText final : public TraceSink, public RunObserver {
+public:
+    explicit EventText(std::uint64_t event) : event_{event} {}
+
+    void on_event(std::uint64_t number, Time now, const Work& work) override {
+        if (number == event_) {
+            text = ": " + work_text(static_cast<std::uint8_t>(work.kind), work.target);
+            time = now;
+        }
+    }
+    [[nodiscard]] bool wants(std::uint64_t event) const override { return event == event_; }
+    void line(std::uint64_t /*event*/, Time /*time*/, std::string_view said) override {
+        constexpr std::size_t enough = 300;
+        text += text.size() < enough ? fmt::format("; {}", said) : "";
+    }
+
+    std::string text;
+    Time time;
+
+private:
+    std::uint64_t event_;
+};
+
+/// Plays the run of `result` again. If the two differ, the result fails with `nondeterminism`
+/// alone, at the first event that differs. Requires RunResult::states.
+void check_determinism(const Scenario& scenario, const RunOptions& options, RunResult& result) {
+    RunOptions again{.checks = options.checks,
+                     .judge = false,
+                     .keep_states = true,
+                     .plan = &result.plan,
+                     .branch = options.branch,
+                     .states_max = options.states_max};
+    RunResult const second = play(scenario, result.seed, again, nullptr);
+    if (second.trace_hash == result.trace_hash) {
+        return;
+    }
+    auto const event = static_cast<std::uint64_t>(
+        std::ranges::mismatch(result.states, second.states).in1 - result.states.begin());
+    EventText third{event};
+    again.sink = &third;
+    play(scenario, result.seed, again, &third);
+    // What else the run shows may never show again.
+    result.verdict = RunVerdict::fail;
+    result.violated = {std::string{nondeterminism}};
+    result.signature = reports::unseen_signature("", nondeterminism, "differs");
+    result.violations = {{.id = std::string{nondeterminism},
+                          .text = "two plays of this seed first differ in this event" + third.text,
+                          .event = event,
+                          .time = third.time}};
+    result.symptoms.clear();
+    add_symptom(result.symptoms, nondeterminism, {});
+}
 
 /// Plays a user's system. The first runs of a thread, each failure and one seed in 32 are played
 /// twice.
@@ -131,9 +189,9 @@ RunResult run_once(const Scenario& scenario, std::uint64_t seed, const RunOption
     }
     if (options.timeline != nullptr) {
         RunResult result =
-            play_observed(scenario, seed, options, StoryDetail::all, *options.timeline);
+            play_observed(scenario, seed, options, LogDetail::all, *options.timeline);
         if (result.verdict == RunVerdict::fail && !result.ended_by_watch) {
-            diagnose(scenario, seed, options, *options.timeline, result);
+            diagnose(scenario, options, *options.timeline, result);
         }
         return result;
     }
@@ -142,8 +200,8 @@ RunResult run_once(const Scenario& scenario, std::uint64_t seed, const RunOption
                            : play_checked(scenario, seed, options);
     if (result.verdict == RunVerdict::fail && options.diagnose && !result.ended_by_watch &&
         !result.violates(nondeterminism)) {
-        reports::Timeline timeline = observe(scenario, seed, options, result);
-        diagnose(scenario, seed, options, timeline, result);
+        reports::Timeline timeline = observe(scenario, options, result);
+        diagnose(scenario, options, timeline, result);
     }
     return result;
 }

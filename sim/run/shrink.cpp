@@ -1,23 +1,411 @@
-// The order of reductions, coarse to fine.
+// The reductions, and their order from coarse to fine.
 #include "sim/run/shrink.h"
 
+#include "faults/kinds.h"
 #include "reports/diagnosis/diagnosis.h"
+#include "scenarios/src/format/layout.h"
 #include "scenarios/src/format/run_config.h"
+#include "scenarios/src/load/settings.h"
 #include "sim/run/candidate.h"
+#include "sim/run/ddmin.h"
 #include "sim/run/scripted_plan.h"
-#include "sim/run/shrink_search.h"
-#include "sim/run/shrink_settings.h"
-#include "sim/run/shrink_time.h"
 
 #include <algorithm>
+#include <array>
+#include <cstdint>
+#include <map>
+#include <optional>
 #include <set>
 #include <span>
+#include <string>
 #include <utility>
+#include <vector>
 
 namespace brokersim {
 namespace {
 
 using Grow = Candidates::Grow;
+
+/// ddmin() that ends when the shrinker is stopped.
+template <class T, class Holds>
+std::vector<T> minimised(std::vector<T> list, Candidates& candidates, Holds holds) {
+    return ddmin(std::move(list), [&] { return candidates.stopped(); }, holds);
+}
+
+/// Binary search for roughly the smallest number in [low, high] for which `holds` is true; exact
+/// for small numbers. Even if `holds` is not monotonic, the result is `high` or a number that
+/// passed.
+template <class Holds>
+std::int64_t lowest(std::int64_t low, std::int64_t high, Candidates& candidates, Holds holds) {
+    if (low < high && holds(low)) {
+        return low;
+    }
+    constexpr std::int64_t precision = 16;
+    while (high - low > std::max<std::int64_t>(high / precision, 1) && !candidates.stopped()) {
+        std::int64_t const middle = low + (high - low) / 2;
+        if (holds(middle)) {
+            high = middle;
+        } else {
+            low = middle;
+        }
+    }
+    return high;
+}
+
+/// Sets one fixed number of a scenario to the lowest that still fails.
+template <class Set>
+void reduce_number(Candidates& candidates, std::int64_t low, std::int64_t now, Set set) {
+    lowest(low, now, candidates, [&](std::int64_t value) {
+        Scenario candidate = candidates.best();
+        set(candidate, value);
+        return candidates.attempt(candidate);
+    });
+}
+
+// ---------------------------------------------------------------------------------------------
+// Time: when a scenario ends, and when its faults fire
+
+constexpr std::int64_t millisecond = 1'000'000;
+constexpr std::int64_t tenth = 100 * millisecond;
+constexpr std::int64_t second = 1'000 * millisecond;
+
+void set_run_phase(Scenario& scenario, Duration length) {
+    scenario.run.virtual_time = Distribution::fixed(length.nanoseconds());
+    if (scenario.faults.limits.stop_before_end >= length) {
+        scenario.faults.limits.stop_before_end = Duration{};
+    }
+}
+
+/// The times at which faults fire, or are armed, from the start of the run phase on.
+std::vector<Duration> times_of(const std::vector<ScriptElement>& script) {
+    std::set<Duration> times{Duration{}};
+    for (const ScriptElement& element : script) {
+        times.insert(element.trigger.earliest());
+    }
+    return {times.begin(), times.end()};
+}
+
+/// Moves all fault starts and ends from `from` on earlier by `by`, and shortens the run phase to
+/// match.
+void advance(Scenario& scenario, Duration from, Duration by, Duration run_phase) {
+    for (ScriptElement& element : scenario.faults.script) {
+        Duration const at = element.trigger.earliest();
+        if (at >= from) {
+            element.trigger.set_earliest(at - by);
+        } else if (element.lasts && at + *element.lasts >= from) {
+            element.lasts = *element.lasts - by;
+        }
+    }
+    set_run_phase(scenario, std::max(run_phase - by, Duration{tenth}));
+}
+
+/// Parses the hosts that a fault struck, such as "n2", into a target; empty unless it is one
+/// broker.
+std::optional<Target> broker_named(const std::string& struck) {
+    if (struck.size() != 2) {
+        return std::nullopt;
+    }
+    return Target{.kind = TargetKind::node,
+                  .number = static_cast<std::uint32_t>(struck[1] - '0'),
+                  .text = struck};
+}
+
+template <class Get, class Set>
+void round_time(Candidates& candidates, std::size_t element, Get get, Set set) {
+    for (std::int64_t const unit : {second, 100 * millisecond, 10 * millisecond, millisecond}) {
+        Scenario candidate = candidates.best();
+        ScriptElement& one = candidate.faults.script[element];
+        std::int64_t const now = get(one);
+        std::int64_t const rounded = (now + unit / 2) / unit * unit;
+        if (now % unit == 0) {
+            return;
+        }
+        set(one, rounded);
+        if (candidates.attempt_same_seed(candidate)) {
+            return;
+        }
+    }
+}
+
+/// Returns the scenario with its run phase ending soon after `violation`, and without the faults
+/// that fire later. Empty if the run phase ends by then anyway.
+std::optional<Scenario> ended_after(const Scenario& scenario, std::uint64_t seed, Time violation) {
+    RunConfig const config = draw_run(scenario, seed);
+    Duration const violated = violation - (Time{} + config.warm_up);
+    Duration const end{std::max<std::int64_t>(violated.nanoseconds() / tenth + 1, 1) * tenth};
+    if (end >= config.virtual_time) {
+        return std::nullopt;
+    }
+    Scenario shorter = scenario;
+    std::erase_if(shorter.faults.script, [=](const ScriptElement& element) {
+        return element.trigger.earliest() > violated;
+    });
+    shorter.faults.limits.stop_before_end = Duration{};
+    set_run_phase(shorter, end);
+    return shorter;
+}
+
+/// Tries ended_after() with the first violation of the best candidate.
+void end_after_violation(Candidates& candidates) {
+    if (candidates.run().violations.empty()) {
+        return;  // no invariant broke, and the judge needs the complete history
+    }
+    Time const violation = candidates.run().violations.front().time;
+    if (auto const shorter = ended_after(candidates.best(), candidates.seed(), violation)) {
+        candidates.attempt_same_seed(*shorter, Candidates::Grow::no);
+    }
+}
+
+/// Moves faults closer to the start and to each other.
+void shorten_gaps(Candidates& candidates) {
+    constexpr Duration shortest{3 * tenth};  // about the duration of an election
+    for (std::size_t gap = 0; gap + 1 < times_of(candidates.best().faults.script).size(); ++gap) {
+        std::vector<Duration> const times = times_of(candidates.best().faults.script);
+        Duration const spare = times[gap + 1] - times[gap] - shortest;
+        Duration const run_phase = draw_run(candidates.best(), candidates.seed()).virtual_time;
+        for (Duration const by : {spare, spare / 2}) {
+            if (by < shortest) {
+                break;
+            }
+            Scenario candidate = candidates.best();
+            advance(candidate, times[gap + 1], Duration{by.nanoseconds() / tenth * tenth},
+                    run_phase);
+            if (candidates.attempt(candidate)) {
+                break;
+            }
+        }
+    }
+}
+
+/// Sets a short fixed settle phase if the cluster gets stuck after a violation, unless the scenario
+/// sets one. This only speeds up attempts and is undone later: a correct cluster may need longer.
+void limit_settle_phase(Candidates& candidates) {
+    // If being stuck is the failure itself, a shorter settle phase could cause it without the bug.
+    const RunResult& run = candidates.run();
+    bool const follows_violation = run.stuck && run.stuck->id != run.violated.front();
+    if (candidates.best().run.settle || !follows_violation) {
+        return;
+    }
+    // A cluster that the bug has broken uses the whole settle phase. Most others need a few
+    // election timeouts, so twelve of the longest are ample.
+    RunConfig const config = draw_run(candidates.best(), candidates.seed());
+    Duration const timeout =
+        config.tuning.raft.election_timeout + config.tuning.raft.election_jitter;
+    Scenario candidate = candidates.best();
+    candidate.run.settle = std::max(Duration{10 * second}, timeout * 12);
+    candidates.attempt(candidate);
+}
+
+/// Shortens the warm-up, the run phase and the time for settling.
+void reduce_time(Candidates& candidates) {
+    RunConfig const config = draw_run(candidates.best(), candidates.seed());
+    reduce_number(candidates, 1, config.virtual_time.nanoseconds() / tenth,
+                  [](Scenario& scenario, std::int64_t value) {
+                      set_run_phase(scenario, Duration{value * tenth});
+                  });
+    reduce_number(candidates, 1, config.warm_up.nanoseconds() / tenth,
+                  [](Scenario& scenario, std::int64_t value) {
+                      scenario.run.warm_up = Distribution::fixed(value * tenth);
+                  });
+    limit_settle_phase(candidates);
+}
+
+/// Rounds the times of the plan as far as the failure allows, so that a reader sees which digits
+/// matter.
+void round_values(Candidates& candidates) {
+    for (std::size_t i = 0; i < candidates.best().faults.script.size(); ++i) {
+        round_time(
+            candidates, i,
+            [](const ScriptElement& element) { return element.trigger.earliest().nanoseconds(); },
+            [](ScriptElement& element, std::int64_t value) {
+                element.trigger.set_earliest(Duration{value});
+            });
+        round_time(
+            candidates, i,
+            [](const ScriptElement& element) {
+                return element.lasts ? element.lasts->nanoseconds() : 0;
+            },
+            [](ScriptElement& element, std::int64_t value) {
+                element.lasts = Duration{std::max(value, millisecond)};
+            });
+    }
+}
+
+/// Replaces triggers and roles by the times and brokers that they resolved to, where the failure
+/// allows it.
+void place_faults(Candidates& candidates) {
+    for (std::size_t i = 0; i < candidates.best().faults.script.size(); ++i) {
+        std::int64_t const began =
+            draw_run(candidates.best(), candidates.seed()).warm_up.nanoseconds();
+        std::string const id = candidates.best().faults.script[i].id;
+        const std::vector<FaultLine>& lines = candidates.run().faults;
+        auto const line = std::find_if(lines.begin(), lines.end(),
+                                       [&](const FaultLine& one) { return one.id == id; });
+        if (line == lines.end() || line->fired_at.nanoseconds() < began) {
+            continue;
+        }
+        Scenario timed = candidates.best();
+        ScriptElement& element = timed.faults.script[i];
+        std::optional<Target> const broker = broker_named(line->target);
+        bool const needs_event = element.target.kind == TargetKind::source;
+        bool const has_role = element.target.kind != TargetKind::node &&
+                              rules_of(element.kind).target == TargetUse::brokers;
+        if (element.trigger.kind != Trigger::Kind::at && (broker || !needs_event)) {
+            element.trigger = Trigger{.at = Duration{line->fired_at.nanoseconds() - began}};
+            if (needs_event) {
+                element.target = *broker;
+            }
+            candidates.attempt_same_seed(timed);
+        }
+        if (broker && has_role && !needs_event) {
+            Scenario named = candidates.best();
+            named.faults.script[i].target = *broker;
+            candidates.attempt_same_seed(named);
+        }
+    }
+}
+
+// ---------------------------------------------------------------------------------------------
+// Settings. These reductions work on the keys of the file, so a new key needs no code here.
+
+/// The distinct values that a run draws, by pointer. Each broker or client may draw its own.
+std::map<std::string, std::vector<JsonValue>> draws_of(const Scenario& scenario,
+                                                       std::uint64_t seed) {
+    std::map<std::string, std::vector<JsonValue>> draws;
+    for (const std::string& line : draw_run(scenario, seed).drawn_values) {
+        constexpr std::string_view equals = " = ";
+        std::size_t const end = line.find(equals);
+        std::optional<JsonValue> const value =
+            read_json({"", line.substr(end + equals.size())}, 0, false).root;
+        if (!value) {
+            continue;  // no key has this value, such as the order of the starts
+        }
+        std::vector<JsonValue>& values = draws[line.substr(0, std::min(end, line.find('[')))];
+        if (std::ranges::count(values, one_line(*value), &one_line) == 0) {
+            values.push_back(*value);
+        }
+    }
+    return draws;
+}
+
+/// The values that a distribution names: its choices, its bounds or its mean.
+std::vector<JsonValue> named_values(const JsonValue& distribution) {
+    const JsonValue& parameters = distribution.members.front().value;
+    return parameters.members.empty() ? parameters.items
+                                      : std::vector{parameters.members.front().value};
+}
+
+/// Whether the key belongs to another reduction, which lowers it. Its default would be a step back.
+bool is_size(const std::string& pointer) {
+    constexpr std::array sizes = {"/brokers",   "/partitions", "/name",    "/messages", "/rate",
+                                  "/producers", "/consumers",  "/members", "/groups",   "/group"};
+    return pointer.starts_with("/workload/steps/") ||
+           std::ranges::any_of(sizes, [&](const char* key) { return pointer.ends_with(key); });
+}
+
+bool is_setting(const SettingValue& setting) {
+    constexpr std::array places = {"/cluster/",       "/workload/",   "/tuning/",
+                                   "/faults/limits/", "/faults/heal", "/run/variation"};
+    return !is_size(setting.pointer) && std::ranges::any_of(places, [&](const char* place) {
+        return setting.pointer.starts_with(place);
+    });
+}
+
+/// Besides the settings: the limits of a run, and the arguments and filters of faults.
+bool may_be_reset(const SettingValue& setting) {
+    const std::string& pointer = setting.pointer;
+    return is_setting(setting) || pointer == "/run/max_events" || pointer == "/run/wall_limit" ||
+           (pointer.starts_with("/faults/script/") &&
+            (pointer.find("/args/") != std::string::npos || pointer.ends_with("/only") ||
+             pointer.ends_with("/direction")));
+}
+
+bool attempt(Candidates& candidates, const Settings& settings) {
+    std::optional<Scenario> const candidate = settings.scenario();
+    return candidate && candidates.attempt(*candidate, Candidates::Grow::yes);
+}
+
+void reset_to_defaults(Candidates& candidates) {
+    Settings all{candidates.best()};
+    all.drop_defaults();
+    std::vector<SettingValue> unusual = all.values();
+    std::erase_if(unusual, std::not_fn(may_be_reset));
+    minimised(unusual, candidates, [&](const std::vector<SettingValue>& kept) {
+        std::vector<SettingValue> dropped = unusual;
+        std::erase_if(dropped, [&](const SettingValue& setting) {
+            return std::ranges::count(kept, setting.pointer, &SettingValue::pointer) > 0;
+        });
+        Settings fewer = all;
+        fewer.remove(dropped);
+        return attempt(candidates, fewer);
+    });
+}
+
+void fix_distributions(Candidates& candidates) {
+    Settings settings{candidates.best()};
+    settings.drop_defaults();
+    for (const SettingValue& setting : settings.values()) {
+        if (!setting.is_drawn()) {
+            continue;
+        }
+        std::vector<JsonValue> values =
+            draws_of(candidates.best(), candidates.seed())[setting.pointer];
+        for (const JsonValue& value : values.empty() ? named_values(setting.value) : values) {
+            Settings fixed = settings;
+            fixed.set({setting.pointer, value});
+            if (attempt(candidates, fixed)) {
+                settings = std::move(fixed);
+                break;
+            }
+        }
+    }
+}
+
+/// Writes out each value that the seed draws once, and the knobs that a swarm gives it. The run
+/// stays the same, and other seeds keep these values.
+Scenario with_fixed_draws(const Scenario& scenario, std::uint64_t seed) {
+    Settings settings{scenario};
+    for (const auto& [pointer, values] : draws_of(scenario, seed)) {
+        Settings more = settings;
+        more.set({pointer, values.front()});
+        // A run lowers some drawn values, such as more in-sync replicas than replicas. A file must
+        // not state those.
+        if (values.size() == 1 && more.scenario()) {
+            settings = std::move(more);
+        }
+    }
+    Scenario fixed = settings.scenario().value_or(scenario);
+    fixed.tuning.swarm = false;
+    return fixed;
+}
+
+/// Resets every setting to its default that the failure does not need. Replaces each remaining
+/// distribution by one of its values, if the failure allows that.
+void reduce_settings(Candidates& candidates) {
+    if (!candidates.stopped()) {
+        reset_to_defaults(candidates);
+    }
+    if (!candidates.stopped()) {
+        fix_distributions(candidates);
+    }
+}
+
+/// The settings that differ from their defaults, as `tuning.wal.segment_bytes = "4KiB"`. The sizes
+/// of cluster and workload, and the faults, are not among them.
+std::vector<std::string> unusual_settings(const Scenario& scenario) {
+    Settings settings{scenario};
+    settings.drop_defaults();
+    std::vector<std::string> texts;
+    for (const SettingValue& setting : settings.values()) {
+        if (is_setting(setting)) {
+            texts.push_back(setting.text());
+        }
+    }
+    return texts;
+}
+
+// ---------------------------------------------------------------------------------------------
+// Faults, workload and cluster
 
 /// Drops the faults that had no effect, and then whole kinds: of hundreds of drawn faults, few
 /// kinds matter.

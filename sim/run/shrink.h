@@ -10,7 +10,6 @@
 #include "broker_core/base/time.h"
 #include "scenarios/src/format/scenario.h"
 #include "sim/rules/mechanism.h"
-#include "sim/run/summing.h"
 
 #include <cstdint>
 #include <functional>
@@ -42,6 +41,10 @@ struct ShrinkResult {
     /// Examples of other failures that appeared, by signature: the scenario and seed of each.
     std::map<std::string, std::pair<Scenario, std::uint64_t>> others;
 };
+
+/// Given `count` and `f`, returns f(0) + ... + f(count - 1). May call `f` in other processes.
+using Summing =
+    std::function<std::uint64_t(std::uint64_t, const std::function<std::uint64_t(std::uint64_t)>&)>;
 
 struct ShrinkOptions {
     /// Called before each attempt; true: stop, and keep the best so far.

@@ -32,7 +32,6 @@ std::uint32_t StoryMessages::id_of(const reports::TracedMessage& message) {
     if (id == unseen) {
         id = static_cast<std::uint32_t>(outline_.messages.size());
         outline_.messages.push_back(message);
-        attempts_.push_back(0);
         begun_by_.emplace_back();
     }
     return id;

@@ -31,8 +31,6 @@ public:
     [[nodiscard]] std::span<const std::uint32_t> ids(MessageIds messages) const {
         return std::span{batches_}.subspan(messages.first, messages.count);
     }
-    /// Counts a request with this message, and returns its number, from 1.
-    std::uint32_t next_attempt(std::uint32_t message) { return ++attempts_[message]; }
 
 private:
     struct Recent {
@@ -44,9 +42,8 @@ private:
 
     reports::Timeline& outline_;
     std::map<std::uint32_t, std::vector<std::uint32_t>> ids_;  // by producer, then sequence
-    std::vector<std::uint32_t> batches_;   // the message ids of all batches, concatenated
-    std::vector<std::uint32_t> attempts_;  // by message
-    std::vector<MessageIds> begun_by_;     // by message: the latest batch that begins with it
+    std::vector<std::uint32_t> batches_;  // the message ids of all batches, concatenated
+    std::vector<MessageIds> begun_by_;    // by message: the latest batch that begins with it
     std::array<Recent, 1024> recent_;  // cache by batch hash, so that replicas share one decoding
 };
 

@@ -27,12 +27,13 @@ ALLOWED = {
 # Folder of reports/, and of scenarios/src/ -> the folders beside it that it may include from.
 REPORTS = {
     "terms": set(),
+    "document": {"terms"},
     "history": set(),
     "judge": {"history"},
     "import": {"history", "judge"},
-    "diagnosis": {"terms", "history", "judge"},
+    "diagnosis": {"terms", "document", "history", "judge"},
     "results": {"terms", "history", "judge", "diagnosis"},
-    "pages": {"terms", "history", "judge", "diagnosis", "results"},
+    "pages": {"terms", "document", "history", "judge", "diagnosis", "results"},
 }
 SCENARIOS = {
     "syntax": set(),

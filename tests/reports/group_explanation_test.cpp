@@ -3,7 +3,7 @@
 
 #include "reports/diagnosis/explain.h"
 #include "reports/diagnosis/lanes.h"
-#include "reports/pages/perfetto.h"
+#include "reports/pages/exports.h"
 
 #include <catch2/catch.hpp>
 
@@ -19,8 +19,8 @@ Timeline forgotten_commit() {
     timeline.partitions = {{"orders/0"}, {"__consumer_offsets/0"}};
     timeline.group_clients = {
         {"billing/1.1", "billing"}, {"billing/2.1", "billing"}, {"billing-2/1.1", "billing-2"}};
-    timeline.moments = {{.change = Change::became_leader, .event = 1, .node = 1, .partition = 1},
-                        {.change = Change::became_leader, .event = 30, .node = 2, .partition = 1}};
+    timeline.moments = {{.change = Change::became_leader, .node = 1, .partition = 1, .event = 1},
+                        {.change = Change::became_leader, .node = 2, .partition = 1, .event = 30}};
     auto const add = [&](std::uint32_t client, OpKind kind, OpType type, std::int64_t offset) {
         auto const op = static_cast<std::uint32_t>(timeline.group_steps.size());
         timeline.group_steps.push_back({.event = 10 + op,
@@ -30,6 +30,7 @@ Timeline forgotten_commit() {
                                         .kind = kind,
                                         .type = type,
                                         .parts = {{0, offset, offset}}});
+        timeline.moments.push_back({.change = Change::group, .event = 10 + op, .item = op});
     };
     add(0, OpKind::assign, OpType::ok, -1);
     add(0, OpKind::commit, OpType::ok, 5);
@@ -38,6 +39,7 @@ Timeline forgotten_commit() {
         add(0, OpKind::commit, OpType::fail, 6 + i);
     }
     add(1, OpKind::committed, OpType::ok, -1);
+    std::ranges::stable_sort(timeline.moments, {}, &Moment::event);
     return timeline;
 }
 

@@ -19,25 +19,26 @@ Timeline timeline_with(std::vector<Rung> rungs) {
     timeline.run = "00000000000000aa";
     timeline.partitions = {Partition{"orders/0", 3}};
     timeline.messages = {TracedMessage{1, 42, 0}};
-    timeline.rungs = std::move(rungs);
+    timeline.moments = std::move(rungs);
     return timeline;
 }
 
-Rung at(std::uint64_t event, Step step, std::uint32_t node, std::uint64_t index = 5) {
-    bool const entry = step >= Step::appended && step <= Step::committed;
-    bool const end = step == Step::truncated || step == Step::lost;
-    return Rung{.step = step,
-                .event = event,
-                .time_ns = static_cast<std::int64_t>(event) * 1000,
+Rung at(std::uint64_t event, Change step, std::uint32_t node, std::uint64_t index = 5) {
+    bool const entry = step >= Change::appended && step <= Change::committed;
+    bool const end = step == Change::truncated || step == Change::lost;
+    return Rung{.change = step,
                 .node = node,
                 .incarnation = 1,
+                .event = event,
+                .time_ns = static_cast<std::int64_t>(event) * 1000,
+                .term = 2,
                 .index = entry || end ? index : 0,
-                .term = 2};
+                .count = 1};
 }
 
-Cause cause_of(std::vector<Rung> rungs) {
+std::string_view cause_of(std::vector<Rung> rungs) {
     Timeline const timeline = timeline_with(std::move(rungs));
-    return cause_of_loss(timeline, build_ladder(timeline, 0), UINT64_MAX);
+    return Ladder(timeline, 0).cause_of_loss(UINT64_MAX);
 }
 
 }  // namespace
@@ -60,7 +61,7 @@ TEST_CASE("lanes: active faults are shown next to the state of a broker", "[ladd
         one.change = change;
         one.event = timeline.moments.size() + 1;
         one.node = node;
-        one.fault = number;
+        one.item = number;
         timeline.moments.push_back(one);
     };
     for (std::uint32_t const node : {1U, 2U, 3U}) {
@@ -79,76 +80,76 @@ TEST_CASE("lanes: active faults are shown next to the state of a broker", "[ladd
 }
 
 TEST_CASE("ladder: the first missing station before the ack is the cause", "[ladder]") {
-    Rung const sent = at(1, Step::sent, 0);
-    Rung const appended = at(3, Step::appended, 1);
-    Rung const written = at(4, Step::written, 1);
-    Rung const ack = at(9, Step::ack_sent, 1);
+    Rung const sent = at(1, Change::sent, 0);
+    Rung const appended = at(3, Change::appended, 1);
+    Rung const written = at(4, Change::written, 1);
+    Rung const ack = at(9, Change::ack_sent, 1);
 
-    CHECK(cause_of({sent, appended, ack}) == Cause::never_written);
-    CHECK(cause_of({sent, appended, written, ack}) == Cause::acked_unsynced);
-    CHECK(cause_of({sent, appended, written, at(5, Step::synced, 1), ack,
-                    at(10, Step::synced, 2)}) == Cause::acked_unsynced);
-    std::vector<Rung> quorum = {sent, appended, written, at(5, Step::synced, 1),
-                                at(6, Step::synced, 2)};
+    CHECK(cause_of({sent, appended, ack}) == "never_written");
+    CHECK(cause_of({sent, appended, written, ack}) == "acked_unsynced");
+    CHECK(cause_of({sent, appended, written, at(5, Change::synced, 1), ack,
+                    at(10, Change::synced, 2)}) == "acked_unsynced");
+    std::vector<Rung> quorum = {sent, appended, written, at(5, Change::synced, 1),
+                                at(6, Change::synced, 2)};
     auto const with = [&](std::vector<Rung> more) {
         std::vector<Rung> all = quorum;
         all.insert(all.end(), more.begin(), more.end());
         return cause_of(all);
     };
-    CHECK(with({ack}) == Cause::acked_uncommitted);
-    CHECK(with({at(7, Step::committed, 1), ack, at(12, Step::truncated, 2)}) ==
-          Cause::truncated_after_commit);
-    CHECK(with({at(7, Step::committed, 1), ack, at(12, Step::lost, 1)}) == Cause::lost_on_disk);
-    CHECK(with({at(7, Step::committed, 1), ack}) == Cause::none);
+    CHECK(with({ack}) == "acked_uncommitted");
+    CHECK(with({at(7, Change::committed, 1), ack, at(12, Change::truncated, 2)}) ==
+          "truncated_after_commit");
+    CHECK(with({at(7, Change::committed, 1), ack, at(12, Change::lost, 1)}) == "lost_on_disk");
+    CHECK(with({at(7, Change::committed, 1), ack}).empty());
 }
 
 TEST_CASE("ladder: one admission means written twice, two mean an unrecognised retry", "[ladder]") {
-    std::vector<Rung> rungs = {at(1, Step::sent, 0), at(2, Step::admitted, 1),
-                               at(3, Step::appended, 1, 5), at(8, Step::appended, 1, 6)};
+    std::vector<Rung> rungs = {at(1, Change::sent, 0), at(2, Change::admitted, 1),
+                               at(3, Change::appended, 1, 5), at(8, Change::appended, 1, 6)};
     Timeline const once = timeline_with(rungs);
-    rungs.insert(rungs.begin() + 3, at(7, Step::admitted, 1));
+    rungs.insert(rungs.begin() + 3, at(7, Change::admitted, 1));
     Timeline const twice = timeline_with(rungs);
 
-    CHECK(cause_of_copies(once, build_ladder(once, 0)) == Cause::written_twice);
-    CHECK(cause_of_copies(twice, build_ladder(twice, 0)) == Cause::dedup_lost);
+    CHECK(Ladder(once, 0).cause_of_copies() == "written_twice");
+    CHECK(Ladder(twice, 0).cause_of_copies() == "dedup_lost");
     CHECK(ladder_text(once, 0).find("the copies diverge at the append") != std::string::npos);
 }
 
 TEST_CASE("ladder: a station that a system does not report proves nothing", "[ladder]") {
     auto const of_system = [](std::vector<Rung> rungs) {
         Timeline timeline = timeline_with(std::move(rungs));
-        for (Step const step : {Step::admitted, Step::written}) {
-            timeline.hidden_steps[static_cast<std::size_t>(step)] = true;
+        for (Change const step : {Change::admitted, Change::written}) {
+            timeline.hidden_stations[static_cast<std::size_t>(step)] = true;
         }
         return timeline;
     };
-    Timeline const lost = of_system({at(1, Step::sent, 0), at(3, Step::appended, 1),
-                                     at(4, Step::ack_sent, 1), at(9, Step::lost, 1)});
-    CHECK(cause_of_loss(lost, build_ladder(lost, 0), UINT64_MAX) == Cause::acked_unsynced);
+    Timeline const lost = of_system({at(1, Change::sent, 0), at(3, Change::appended, 1),
+                                     at(4, Change::ack_sent, 1), at(9, Change::lost, 1)});
+    CHECK(Ladder(lost, 0).cause_of_loss(UINT64_MAX) == "acked_unsynced");
     CHECK_THAT(ladder_text(lost, 0), Catch::Contains("synced") && !Catch::Contains("written"));
 
-    Timeline const twice = of_system({at(2, Step::received, 1), at(3, Step::appended, 1, 5),
-                                      at(7, Step::received, 1), at(8, Step::appended, 1, 6)});
-    CHECK(cause_of_copies(twice, build_ladder(twice, 0)) == Cause::dedup_lost);
+    Timeline const twice = of_system({at(2, Change::received, 1), at(3, Change::appended, 1, 5),
+                                      at(7, Change::received, 1), at(8, Change::appended, 1, 6)});
+    CHECK(Ladder(twice, 0).cause_of_copies() == "dedup_lost");
     CHECK_THAT(ladder_text(twice, 0), Catch::Contains("the message was received 2 times"));
 }
 
 TEST_CASE("ladder: a retry is a duplicate only in a log that has the first copy", "[ladder]") {
     auto const duplicate_after = [](std::vector<Rung> rungs) {
-        rungs.insert(rungs.begin(), at(3, Step::appended, 1, 5));
-        rungs.push_back(at(9, Step::appended, 2, 6));
-        return find_duplicate(build_ladder(timeline_with(rungs), 0)).has_value();
+        rungs.insert(rungs.begin(), at(3, Change::appended, 1, 5));
+        rungs.push_back(at(9, Change::appended, 2, 6));
+        return Ladder(timeline_with(rungs), 0).duplicate().has_value();
     };
 
     CHECK_FALSE(duplicate_after({}));
-    CHECK(duplicate_after({at(4, Step::appended, 2, 5)}));
-    CHECK_FALSE(duplicate_after({at(4, Step::appended, 2, 5), at(5, Step::truncated, 2, 5)}));
-    CHECK(duplicate_after({at(4, Step::committed, 1, 5)}));  // broker 2 got a snapshot
+    CHECK(duplicate_after({at(4, Change::appended, 2, 5)}));
+    CHECK_FALSE(duplicate_after({at(4, Change::appended, 2, 5), at(5, Change::truncated, 2, 5)}));
+    CHECK(duplicate_after({at(4, Change::committed, 1, 5)}));  // broker 2 got a snapshot
 }
 
 TEST_CASE("explain: a station that was never passed has a line", "[ladder]") {
-    Timeline const timeline =
-        timeline_with({at(1, Step::sent, 0), at(2, Step::appended, 1), at(9, Step::ack_sent, 1)});
+    Timeline const timeline = timeline_with(
+        {at(1, Change::sent, 0), at(2, Change::appended, 1), at(9, Change::ack_sent, 1)});
 
     std::string const text = ladder_text(timeline, 0);
 
@@ -161,13 +162,13 @@ TEST_CASE("explain: messages that passed the same stations have one story", "[la
     Timeline timeline = timeline_with({});
     timeline.messages = {TracedMessage{1, 0, 0}, TracedMessage{1, 1, 0}, TracedMessage{1, 2, 0}};
     for (std::uint32_t message = 0; message < 3; ++message) {
-        for (Step const step : {Step::sent, Step::appended, Step::ack_sent}) {
-            timeline.rungs.push_back(at(10 * message + 10, step, 1, 5 + message));
-            timeline.rungs.back().message = message;
+        for (Change const step : {Change::sent, Change::appended, Change::ack_sent}) {
+            timeline.moments.push_back(at(10 * message + 10, step, 1, 5 + message));
+            timeline.moments.back().item = message;
         }
     }
-    timeline.rungs.push_back(at(40, Step::lost, 1, 7));  // only the last one was ever on a disk
-    timeline.rungs.back().message = 2;
+    timeline.moments.push_back(at(40, Change::lost, 1, 7));  // only the last one was ever on a disk
+    timeline.moments.back().item = 2;
     Diagnosis diagnosis;
     diagnosis.messages = {0, 1, 2};
 
@@ -182,17 +183,18 @@ TEST_CASE("explain: messages that passed the same stations have one story", "[la
 TEST_CASE("diagnosis: of the messages of one event, the affected one is explained", "[ladder]") {
     Timeline timeline = timeline_with({});
     timeline.messages = {TracedMessage{1, 0, 0}, TracedMessage{1, 1, 0}};
-    for (Step const step : {Step::appended, Step::written, Step::synced, Step::committed}) {
+    for (Change const step :
+         {Change::appended, Change::written, Change::synced, Change::committed}) {
         for (std::uint32_t node = 1; node <= 3; ++node) {
-            timeline.rungs.push_back(at(10, step, node));
+            timeline.moments.push_back(at(10, step, node));
         }
     }
-    for (Rung rung : {at(11, Step::appended, 1, 6), at(20, Step::ack_sent, 1)}) {
-        if (rung.step == Step::ack_sent) {
-            timeline.rungs.push_back(rung);  // the sound message comes first
+    for (Rung rung : {at(11, Change::appended, 1, 6), at(20, Change::ack_sent, 1)}) {
+        if (rung.change == Change::ack_sent) {
+            timeline.moments.push_back(rung);  // the sound message comes first
         }
-        rung.message = 1;
-        timeline.rungs.push_back(rung);
+        rung.item = 1;
+        timeline.moments.push_back(rung);
     }
 
     Diagnosis const lost = diagnose(timeline, {.violated = "R16", .event = 20, .node = 1}, {});
@@ -204,9 +206,9 @@ TEST_CASE("diagnosis: of the messages of one event, the affected one is explaine
 }
 
 TEST_CASE("explain: a copy that is truncated and appended again is not stored", "[ladder]") {
-    Timeline const timeline = timeline_with({at(3, Step::appended, 1), at(4, Step::written, 1),
-                                             at(5, Step::synced, 1), at(7, Step::truncated, 1),
-                                             at(7, Step::appended, 1), at(9, Step::ack_sent, 1)});
+    Timeline const timeline = timeline_with(
+        {at(3, Change::appended, 1), at(4, Change::written, 1), at(5, Change::synced, 1),
+         at(7, Change::truncated, 1), at(7, Change::appended, 1), at(9, Change::ack_sent, 1)});
 
     Diagnosis const diagnosis = diagnose(timeline, {.violated = "R16", .event = 9, .node = 1}, {});
 
@@ -217,9 +219,9 @@ TEST_CASE("explain: a copy that is truncated and appended again is not stored", 
 }
 
 TEST_CASE("diagnosis: a sound acknowledgement is not the cause of an early commit", "[ladder]") {
-    Timeline const timeline =
-        timeline_with({at(3, Step::appended, 1), at(4, Step::written, 1), at(5, Step::committed, 1),
-                       at(6, Step::synced, 1), at(7, Step::synced, 2), at(9, Step::ack_sent, 1)});
+    Timeline const timeline = timeline_with({at(3, Change::appended, 1), at(4, Change::written, 1),
+                                             at(5, Change::committed, 1), at(6, Change::synced, 1),
+                                             at(7, Change::synced, 2), at(9, Change::ack_sent, 1)});
     Failure const failure{.violated = "R7", .event = 5, .node = 1, .index = 5};
 
     CHECK(cause_sentence(timeline, diagnose(timeline, failure, {})) ==
@@ -228,12 +230,12 @@ TEST_CASE("diagnosis: a sound acknowledgement is not the cause of an early commi
 
 TEST_CASE("diagnosis: the circumstances name the rarest probes and the last fault", "[ladder]") {
     Timeline timeline = timeline_with({});
-    auto const hit = [&](std::uint64_t event, std::uint32_t node, broker::Probe probe) {
-        timeline.probe_hits.push_back(ProbeHit{event, node, static_cast<std::uint32_t>(probe)});
-    };
-    hit(5, 1, broker::Probe::wal_sync_done);
-    hit(20, 2, broker::Probe::wal_sync_done);
-    hit(20, 2, broker::Probe::log_truncated);
+    auto const synced = static_cast<std::uint32_t>(broker::Probe::wal_sync_done);
+    auto const truncated = static_cast<std::uint32_t>(broker::Probe::log_truncated);
+    timeline.probe_sets = {{synced}, {synced, truncated}};
+    timeline.probe_steps = {{synced, 2}, {truncated, 1}};
+    timeline.moments = {{.change = Change::probes, .node = 1, .event = 5, .item = 0},
+                        {.change = Change::probes, .node = 2, .event = 20, .item = 1}};
     timeline.faults = {
         Fault{.id = "a", .kind = "clog", .nodes = {1, 3}, .event = 7, .effective = true},
         Fault{.id = "b", .kind = "pause", .event = 9},
@@ -252,8 +254,10 @@ TEST_CASE("diagnosis: the circumstances name the rarest probes and the last faul
 }
 
 TEST_CASE("diagnosis: a run that never settles fails at its deadline", "[ladder]") {
-    Timeline timeline = timeline_with({at(10, Step::sent, 0), at(12, Step::received, 2)});
-    timeline.moments = {Moment{.change = Change::phase, .event = 8, .text = "heal"}};
+    Timeline timeline = timeline_with({at(10, Change::sent, 0), at(12, Change::received, 2)});
+    timeline.moments.insert(
+        timeline.moments.begin(),
+        {.change = Change::phase, .event = 8, .item = timeline.add_text("heal")});
     Failure const failure{.violated = "L2", .stuck_phase = "settle", .stuck_event = 90};
 
     Diagnosis const diagnosis = diagnose(timeline, failure, {});
@@ -265,9 +269,11 @@ TEST_CASE("diagnosis: a run that never settles fails at its deadline", "[ladder]
 }
 
 TEST_CASE("diagnosis: copies of a waiting message are not the cause of a standstill", "[ladder]") {
-    Timeline timeline = timeline_with({at(10, Step::sent, 0), at(12, Step::appended, 2, 5),
-                                       at(20, Step::sent, 0), at(22, Step::appended, 2, 6)});
-    timeline.moments = {Moment{.change = Change::phase, .event = 8, .text = "heal"}};
+    Timeline timeline = timeline_with({at(10, Change::sent, 0), at(12, Change::appended, 2, 5),
+                                       at(20, Change::sent, 0), at(22, Change::appended, 2, 6)});
+    timeline.moments.insert(
+        timeline.moments.begin(),
+        {.change = Change::phase, .event = 8, .item = timeline.add_text("heal")});
     Failure const failure{.violated = "L4", .stuck_phase = "settle", .stuck_event = 90};
 
     CHECK(cause_sentence(timeline, diagnose(timeline, failure, {})) ==
@@ -276,8 +282,8 @@ TEST_CASE("diagnosis: copies of a waiting message are not the cause of a standst
 
 TEST_CASE("signature: the fault counts only if it touched the message's brokers in its time",
           "[signature]") {
-    Timeline timeline = timeline_with({at(10, Step::sent, 0), at(12, Step::admitted, 1),
-                                       at(13, Step::appended, 1), at(20, Step::ack_sent, 1)});
+    Timeline timeline = timeline_with({at(10, Change::sent, 0), at(12, Change::admitted, 1),
+                                       at(13, Change::appended, 1), at(20, Change::ack_sent, 1)});
     Failure const failure{.violated = "R16", .event = 20, .node = 1};
     auto const signature = [&](std::uint64_t event, std::uint32_t node) {
         timeline.faults = {Fault{
@@ -298,14 +304,15 @@ TEST_CASE("signature: a rule about an entry includes what happened to that entry
             .violated = "R25", .event = 20, .node = 1, .during = "disk", .index = 5};
         return diagnose(timeline, failure, Judgement{}).cause;
     };
-    Rung const appended = at(3, Step::appended, 1);
+    Rung const appended = at(3, Change::appended, 1);
 
     CHECK(cause({appended}) == "never_written");
-    CHECK(cause({appended, at(9, Step::written, 1)}) == "acked_unsynced");
-    CHECK(cause({appended, at(9, Step::written, 1), at(10, Step::truncated, 1)}) ==
+    CHECK(cause({appended, at(9, Change::written, 1)}) == "acked_unsynced");
+    CHECK(cause({appended, at(9, Change::written, 1), at(10, Change::truncated, 1)}) ==
           "truncated_after_commit");
-    CHECK(cause({appended, at(9, Step::written, 1), at(30, Step::synced, 1)}) == "acked_unsynced");
-    CHECK(cause({appended, at(9, Step::synced, 2)}) == "never_written");  // another broker's disk
+    CHECK(cause({appended, at(9, Change::written, 1), at(30, Change::synced, 1)}) ==
+          "acked_unsynced");
+    CHECK(cause({appended, at(9, Change::synced, 2)}) == "never_written");  // another broker's disk
 }
 
 TEST_CASE("signature: a rule about a broker includes how it was violated, or the last action",
@@ -317,16 +324,16 @@ TEST_CASE("signature: a rule about a broker includes how it was violated, or the
     CHECK(cause() == "vote");
     failure.detail.clear();
     CHECK(cause() == "on_disk");
-    timeline.moments = {Moment{.change = Change::became_leader, .event = 20, .node = 2}};
+    timeline.moments = {Moment{.change = Change::became_leader, .node = 2, .event = 20}};
     CHECK(cause() == "on_disk");
-    timeline.moments = {Moment{.change = Change::became_leader, .event = 20, .node = 1}};
+    timeline.moments = {Moment{.change = Change::became_leader, .node = 1, .event = 20}};
     CHECK(cause() == "become_leader");
 }
 
 TEST_CASE("signature: a run that does not settle is named by the station of its newest message",
           "[signature]") {
-    Timeline const timeline =
-        timeline_with({at(1, Step::sent, 0), at(2, Step::received, 1), at(4, Step::appended, 1)});
+    Timeline const timeline = timeline_with(
+        {at(1, Change::sent, 0), at(2, Change::received, 1), at(4, Change::appended, 1)});
     Failure const failure{.violated = "L2", .stuck_phase = "settle"};
 
     CHECK(diagnose(timeline, failure, Judgement{}).cause == "stuck.appended");

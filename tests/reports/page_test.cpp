@@ -2,7 +2,7 @@
 #include "reports/diagnosis/futures.h"
 #include "reports/diagnosis/headline.h"
 #include "reports/pages/campaign_page.h"
-#include "reports/pages/run_chart.h"
+#include "reports/pages/charts.h"
 #include "reports/pages/run_page.h"
 #include "reports/pages/run_picture.h"
 #include "tests/reports/campaign_samples.h"
@@ -35,14 +35,14 @@ Timeline fail_over() {
         moment(Change::serving, node, 2);
     }
     moment(Change::became_leader, 1, 100).term = 3;
-    moment(Change::committed, 1, 200).committed = 40;
-    timeline.rungs.push_back(Rung{Step::synced, 200, 200 * ms, 0, 1, 1});
+    moment(Change::commit_moved, 1, 200).index = 40;
+    moment(Change::synced, 1, 200).count = 1;
     moment(Change::lost_power, 1, 500);
     moment(Change::became_leader, 2, 700).term = 4;
-    moment(Change::violation, 2, 800).text = "R4: </svg><script>alert(1)</script>";
+    moment(Change::violation, 2, 800).item =
+        timeline.add_text("R4: </svg><script>alert(1)</script>");
     timeline.faults = {Fault{"cut", "crash.power", {1}, 500, 500 * ms, -1, true}};
     timeline.faults[0].target = "n1";
-    timeline.events = 900;
     return timeline;
 }
 
@@ -72,82 +72,80 @@ std::string picture_of(const Timeline& timeline, const PictureFocus& focus) {
     return run_picture(timeline, focus, "<svg></svg>");
 }
 
-/// The word for a change in reports/pages/picture/data.js.
-std::string_view word_for(Change change) {
-    switch (change) {
-        case Change::phase:
-            return "phase";
-        case Change::started:
-            return "started";
-        case Change::start_failed:
-            return "start_failed";
-        case Change::crashed:
-            return "crashed";
-        case Change::lost_power:
-            return "lost_power";
-        case Change::stopped:
-            return "stopped";
-        case Change::broke:
-            return "broke";
-        case Change::became_leader:
-            return "became_leader";
-        case Change::stepped_down:
-            return "stepped_down";
-        case Change::serving:
-            return "serving";
-        case Change::committed:
-            return "committed";
-        case Change::fault_began:
-            return "fault_began";
-        case Change::fault_ended:
-            return "fault_ended";
-        case Change::violation:
-            return "violation";
-        case Change::opened:
-            return "opened";
-        case Change::deleted:
-            return "deleted";
-    }
-    return "";
-}
-
-/// `const NAME = ["a", "b"];` without white space.
-template <class Enumeration, class Word>
-std::string list_in_script(const std::string& name, std::size_t count, Word word) {
-    std::string list;
-    for (std::size_t i = 0; i < count; ++i) {
-        list +=
-            (list.empty() ? "\"" : ",\"") + std::string{word(static_cast<Enumeration>(i))} + '"';
-    }
-    list = "const" + name + "=[" + list + "];";
-    std::erase(list, ' ');
-    return list;
-}
-
 }  // namespace
 
-TEST_CASE("the script of the picture names steps, cargos and changes as the timeline counts them") {
+TEST_CASE("the script of the picture names stations, cargos and changes by their numbers") {
     std::string script = picture_of(fail_over(), PictureFocus{});
     std::erase_if(script, [](char c) { return c == ' ' || c == '\n'; });
-    auto const has = [&](const std::string& list) {
-        INFO(list);
-        CHECK(script.find(list) != std::string::npos);
+    // The position of a word in `const NAME = ["a", "b"];`.
+    auto const place = [&](const std::string& name, std::string word) {
+        std::erase(word, ' ');
+        std::string list = script.substr(script.find("const" + name + "=["));
+        list.resize(list.find(']'));
+        REQUIRE(list.contains('"' + word + '"'));
+        return static_cast<std::size_t>(
+            std::ranges::count(list.substr(0, list.find('"' + word + '"')), ','));
     };
-    has(list_in_script<Step>("steps", step_count, [](Step one) { return name_of(one); }));
-    has(list_in_script<Cargo>("cargos", cargo_count, [](Cargo one) { return name_of(one); }));
-    has(list_in_script<Change>("changes", static_cast<std::size_t>(Change::deleted) + 1, word_for));
+    for (std::size_t station = 0; station < station_count; ++station) {
+        CHECK(place("steps", std::string{name_of(static_cast<Change>(station))}) == station);
+    }
+    for (const auto& [change, word] :
+         std::map<Change, std::string>{{Change::phase, "phase"},
+                                       {Change::started, "started"},
+                                       {Change::start_failed, "start_failed"},
+                                       {Change::crashed, "crashed"},
+                                       {Change::lost_power, "lost_power"},
+                                       {Change::stopped, "stopped"},
+                                       {Change::broke, "broke"},
+                                       {Change::became_leader, "became_leader"},
+                                       {Change::stepped_down, "stepped_down"},
+                                       {Change::serving, "serving"},
+                                       {Change::commit_moved, "committed"},
+                                       {Change::fault_began, "fault_began"},
+                                       {Change::fault_ended, "fault_ended"},
+                                       {Change::violation, "violation"},
+                                       {Change::opened, "opened"},
+                                       {Change::deleted, "deleted"}}) {
+        CHECK(station_count + place("changes", word) == static_cast<std::size_t>(change));
+    }
+    for (const auto& [cargo, word] :
+         std::map<Cargo, std::string>{{Cargo::produce, "produce request"},
+                                      {Cargo::produce_reply, "produce response"},
+                                      {Cargo::append, "append"},
+                                      {Cargo::append_reply, "append reply"},
+                                      {Cargo::heartbeat, "heartbeat"},
+                                      {Cargo::heartbeat_reply, "heartbeat reply"},
+                                      {Cargo::vote, "vote request"},
+                                      {Cargo::vote_reply, "vote"},
+                                      {Cargo::snapshot, "snapshot"},
+                                      {Cargo::other, "message"},
+                                      {Cargo::pre_vote, "pre-vote request"},
+                                      {Cargo::pre_vote_reply, "pre-vote"},
+                                      {Cargo::timeout_now, "order to campaign"},
+                                      {Cargo::snapshot_reply, "snapshot reply"}}) {
+        CHECK(place("cargos", word) == static_cast<std::size_t>(cargo));
+    }
 }
 
-TEST_CASE("stations in one event are one row only for successive messages of one producer") {
-    Timeline timeline = fail_over();
-    timeline.messages = {TracedMessage{1, 7, 0}, TracedMessage{1, 8, 0}, TracedMessage{2, 9, 0},
-                         TracedMessage{2, 11, 0}};
-    timeline.rungs.clear();
-    for (std::uint32_t message = 0; message < 4; ++message) {
-        timeline.rungs.push_back(Rung{Step::ack_sent, 200, 200 * ms, message, 1, 1});
-    }
-    std::string const picture = picture_of(timeline, PictureFocus{});
-    CHECK(picture.find("\"message\":[0,2,1],\"count\":[2,1,1]") != std::string::npos);
+TEST_CASE("a document says the same as text, Markdown and HTML") {
+    auto const written = [](Document document) {
+        document.fact("because", {"a <b> lies"});
+        document.list(std::vector<std::string>{"crash"});
+        document.exhibit(
+            {Exhibit::Kind::replicas, "Replicas", {"broker", "role"}, {{"n1", "down"}}});
+        document.html("<svg></svg>");
+        return document.finish();
+    };
+    CHECK(written(Document{Document::Text{"> "}}) ==
+          "> because a <b> lies\n>   crash\n> Replicas:\n>   broker  role\n>   n1      down\n");
+    CHECK_THAT(written(Document{Document::Markdown{}}),
+               Catch::StartsWith("**because** a ") && Catch::Contains("\n- crash\n") &&
+                   Catch::EndsWith("| broker | role |\n|---|---|\n| n1 | down |\n\n") &&
+                   !Catch::Contains("svg"));
+    CHECK_THAT(written(Document{Document::Html{}}),
+               Catch::Contains("<p><b>because</b> a &lt;b&gt; lies</p>") &&
+                   Catch::Contains("<tr><td>n1</td><td>down</td></tr>") &&
+                   Catch::Contains("<svg></svg>"));
 }
 
 TEST_CASE("the picture opens the partition of the message, else that of the first broken rule") {
@@ -160,10 +158,11 @@ TEST_CASE("the picture opens the partition of the message, else that of the firs
         return picture.find("\"partition\":" + partition + "},\"events\"") != std::string::npos;
     };
     Moment& broken = timeline.moments.back();
-    broken.text = "B10: n2: the producer table of orders/12 is not the fold of its log";
+    timeline.texts[broken.item] =
+        "B10: n2: the producer table of orders/12 is not the fold of its log";
     CHECK(opens(std::nullopt, "2"));
     CHECK(opens(0, "0"));
-    broken.text = "R9: n2 forgot its vote";
+    timeline.texts[broken.item] = "R9: n2 forgot its vote";
     CHECK(opens(std::nullopt, "0"));
     broken.partition = 1;
     CHECK(opens(std::nullopt, "1"));
@@ -174,14 +173,14 @@ TEST_CASE("the line of committed entries ends at the last one") {
     timeline.moments.clear();
     for (std::uint64_t i = 1; i <= 1'000; ++i) {
         Moment& moment = timeline.moments.emplace_back();
-        moment.change = Change::committed;
+        moment.change = Change::commit_moved;
         moment.node = 1;
         moment.event = i;
         moment.time_ns = static_cast<std::int64_t>(i) * ms;
-        moment.committed = i;
+        moment.index = i;
     }
     // The right end of the drawing, at its top.
-    std::string const chart = commit_chart(timeline, 0, whole_run(timeline));
+    std::string const chart = commit_chart(timeline, 0);
     CHECK(chart.find(" 1130,6 \">") != std::string::npos);
 }
 
@@ -191,7 +190,7 @@ TEST_CASE("a failure that no client noticed begins with the broken rule") {
     std::string const page =
         run_page(RunPage{repro, timeline, Diagnosis{}, "", "", "runs/x",
                          client_headline(Judgement{}, RunIs::broken), nullptr, "", true});
-    CHECK(page.find("</span> R4 broken, no client saw a message lost or doubled</h1>") !=
+    CHECK(page.find("</span>: R4 broken, no client saw a message lost or doubled</h1>") !=
           std::string::npos);
 }
 
@@ -208,13 +207,14 @@ TEST_CASE("a page names the functions that were located") {
 
 TEST_CASE("the chart of a run shows leaders, power losses and violated rules") {
     Timeline const timeline = fail_over();
-    std::string const chart = run_chart(timeline, whole_run(timeline));
-    CHECK(chart.find("n1 leads orders/0 in term 3 from 0.100000 s") != std::string::npos);
-    CHECK(chart.find("n1 lost power at 0.500000 s") != std::string::npos);
+    std::string const chart = run_chart(timeline, ChartView{0, timeline.end_ns()});
+    CHECK(chart.find("n1 leads orders/0 in term 3 at 0.100000 s") != std::string::npos);
+    CHECK(chart.find("n1 power is lost; unsynced data may be gone at 0.500000 s") !=
+          std::string::npos);
     CHECK(chart.find("n2 leads orders/0 in term 4") != std::string::npos);
     CHECK(chart.find(">R4</text>") != std::string::npos);
     // The first leadership ends where the power did: its bar is narrower than the rest of the run.
-    ChartView late = whole_run(timeline);
+    ChartView late = ChartView{0, timeline.end_ns()};
     late.from_ns = 600 * ms;
     CHECK(run_chart(timeline, late).find("in term 3") == std::string::npos);
 }
@@ -248,21 +248,20 @@ TEST_CASE("a page begins with what clients lost, then the broken rule, with a li
 
 TEST_CASE("the picture of a run has its messages, and less of a run that is too long") {
     Timeline timeline = fail_over();
-    Flight flight;
-    flight.cargo = Cargo::heartbeat;
-    flight.from = 1;
-    flight.to = 2;
-    flight.sent_event = 300;
-    flight.event = 310;
-    timeline.flights = {flight};
+    Moment flight{.change = Change::flight,
+                  .cargo = Cargo::heartbeat,
+                  .node = 1,
+                  .event = 900,
+                  .peer = 2,
+                  .took = 5};
+    timeline.moments.push_back(flight);
     PictureFocus const focus{800, 0, "brokersim", "runs/x"};
     std::string const whole = run_picture(timeline, focus, "<svg></svg>");
     CHECK(whole.find("\"flights\":{\"at\":[") != std::string::npos);
     CHECK(whole.find("This run is long") == std::string::npos);
     for (std::uint32_t i = 0; i < 200'000; ++i) {
-        flight.sent_event = 1'000 + 10 * i;
-        flight.event = flight.sent_event + 5;
-        timeline.flights.push_back(flight);
+        flight.event = 1'000 + 10 * i;
+        timeline.moments.push_back(flight);
     }
     std::string const less = run_picture(timeline, focus, "<svg></svg>");
     CHECK(less.size() < picture_bytes_max + 100'000);

@@ -63,10 +63,10 @@ class TestFailure:
     def test_the_headline_says_what_clients_lost_then_the_rule_then_why(self):
         seen = self.see("return [text('h1'), ...[...document.querySelectorAll('h1 ~ p')].slice("
                         "0, 3).map((p) => p.textContent)];")
-        assert re.search(r"fail \d+ acknowledged messages? lost", seen[0])
+        assert re.search(r"fail: \d+ acknowledged messages? lost", seen[0])
         assert re.search(r"First broken rule, event \d+, .* R\d+: ", seen[1])
         assert re.search(r"R\d+ means: ", seen[2])
-        assert re.search(r"Why: message \d+/\d+: n\d sent success", seen[3])
+        assert re.search(r"^because n\d sent success.*\(message \d+/\d+\)", seen[3])
 
     def test_the_broken_rule_is_marked_and_selected(self):
         seen = self.see("""

@@ -16,7 +16,7 @@ brokersim_test(test_sim SIM_HEADERS
             process/temporary_file_test.cpp mutants/mutants_test.cpp
             run/futures_test.cpp run/released_headers_test.cpp run/run_test.cpp
             run/scripted_plan_test.cpp run/shrink_test.cpp run/spilling_test.cpp
-            run/story_messages_test.cpp
+            run/log_recorder_test.cpp
             world/accounting_test.cpp world/core_heal_test.cpp
             clients/batch_compression_test.cpp clients/send_history_test.cpp
             clients/retry_queue_test.cpp

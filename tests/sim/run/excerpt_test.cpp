@@ -33,11 +33,21 @@ Observed observed(const Scenario& scenario, std::uint64_t seed, RunOptions optio
 auto commits_at(const Timeline& timeline, std::uint64_t event) {
     std::map<std::pair<std::uint32_t, std::uint32_t>, std::uint64_t> commits;
     for (const reports::Moment& moment : timeline.moments) {
-        if (moment.change == reports::Change::committed && moment.event <= event) {
-            commits[{moment.node, moment.partition}] = moment.committed;
+        if (moment.change == reports::Change::commit_moved && moment.event <= event) {
+            commits[{moment.node, moment.partition}] = moment.index;
         }
     }
     return commits;
+}
+
+/// The number of stations, counted for each message, and that of flights.
+std::pair<std::size_t, std::size_t> sizes_of(const Timeline& timeline) {
+    std::pair<std::size_t, std::size_t> sizes;
+    for (const reports::Moment& moment : timeline.moments) {
+        sizes.first += moment.count;
+        sizes.second += moment.change == reports::Change::flight ? 1U : 0U;
+    }
+    return sizes;
 }
 
 void check_same_account(const Observed& part, const Observed& whole) {
@@ -94,8 +104,8 @@ TEST_CASE("excerpt: that of a quiet run has every message", "[sim]") {
     Observed const part = observed(quiet, 1, {.excerpt = ExcerptOptions{.rows_min = 10'000}});
 
     check_same_account(part, whole);
-    CHECK(part.timeline.rungs.size() == whole.timeline.rungs.size());
-    CHECK(part.timeline.flights.size() < whole.timeline.flights.size() / 2);
+    CHECK(sizes_of(part.timeline).first == sizes_of(whole.timeline).first);
+    CHECK(sizes_of(part.timeline).second < sizes_of(whole.timeline).second / 2);
     CHECK_THAT(reports::run_picture(part.timeline, {}, ""),
                Catch::Contains("the picture has no heartbeats.") &&
                    Catch::Contains(R"("hasAllMessages":true)"));
@@ -118,8 +128,8 @@ TEST_CASE("excerpt: it has little of a long story, and the message that was aske
     std::uint32_t const asked = whole.timeline.find("1/2000").value();
     CHECK(reports::ladder_text(part.timeline, asked) ==
           reports::ladder_text(whole.timeline, asked));
-    CHECK(part.timeline.rungs.size() < whole.timeline.rungs.size() / 4);
-    CHECK(part.timeline.flights.size() < whole.timeline.flights.size() / 2);
+    CHECK(sizes_of(part.timeline).first < sizes_of(whole.timeline).first / 4);
+    CHECK(sizes_of(part.timeline).second < sizes_of(whole.timeline).second / 2);
     CHECK(file->read_bytes() > 0);
     std::string const picture = reports::run_picture(part.timeline, {.message = asked}, "");
     CHECK_THAT(picture, Catch::Contains(R"("messages":{"producer":[1],"sequence":[2000],)") &&

@@ -1,5 +1,5 @@
-// Tests of how a story finds its messages in batches.
-#include "sim/run/story_messages.h"
+// Tests of how the log of a run finds its messages in batches, and joins their stations.
+#include "sim/run/log_recorder.h"
 
 #include "broker_core/partition/record_batch.h"
 #include "sim/clients/payload.h"
@@ -38,6 +38,20 @@ TEST_CASE("story: a batch that returns after many others is stored once", "[sim]
     CHECK(std::ranges::equal(messages.ids(again), std::array{0U, 1U}));
     CHECK(std::ranges::equal(messages.ids(longer), std::array{0U, 1U, 2U}));
     CHECK(outline.messages.size() == 20'000);
+}
+
+TEST_CASE("log: stations in one event are one moment only for successive messages of one producer",
+          "[sim]") {
+    LogRecorder log{LogDetail::all, nullptr};
+    std::int64_t offset = 40;
+    for (reports::TracedMessage const message :
+         {reports::TracedMessage{1, 7, 0}, {1, 8, 0}, {2, 9, 0}, {2, 11, 0}}) {
+        log.on_rung(message, {.change = reports::Change::ack_sent, .node = 1, .offset = offset++});
+    }
+    log.on_rung({2, 12, 0}, {.change = reports::Change::ack_sent, .node = 1, .offset = 99});
+    std::vector<reports::Moment> const moments = log.timeline().moments;
+    CHECK(std::ranges::equal(moments, std::array{2U, 1U, 1U, 1U}, {}, &reports::Moment::count));
+    CHECK(moments.front().of(1).offset == 41);
 }
 
 }  // namespace brokersim
