@@ -57,7 +57,7 @@ inline constexpr std::string_view nondeterminism = "NONDETERMINISM";
 /// The outcome of one element of the plan, for reports.
 struct FaultLine {
     std::string id;
-    FaultKind kind = FaultKind::crash;
+    FaultKind kind;
     std::string target;
     ElementFate fate = ElementFate::scheduled;
     bool scripted = true;
@@ -66,7 +66,7 @@ struct FaultLine {
 };
 
 struct FaultCount {
-    FaultKind kind = FaultKind::crash;
+    FaultKind kind;
     std::uint64_t scheduled = 0;
     std::uint64_t fired = 0;
     std::uint64_t due = 0;  // faults that fired with something to act on, so an effect was expected

@@ -30,7 +30,6 @@ PLACES = {
     "when": "The trigger of a fault in `faults.script`, or of a burst in `workload.steps`. "
             "`event` names one of the [events and probes](events.md).",
     "arm": "The trigger of a fault in `faults.script` that waits for work in flight.",
-    "args": "The arguments of a fault. [Each kind](faults.md) accepts only some of them.",
     "faults.random.KIND": "`faults.random` has one such object for each [kind](faults.md) that is "
                           "to happen repeatedly.",
     "distribution": 'An object in place of a value, such as `{"uniform": ["1ms", "5ms"]}`.',
@@ -72,8 +71,8 @@ The tables give the keys that each kind accepts besides its
 - *target*: `target` names `brokers`, `clients`, `members` of a consumer group, or the brokers whose
   `links` suffer (by default all links). `brokersim scenario doc KIND` lists the forms of a target,
   such as `leader(orders/0)`.
-- *keys*: `for`, `topology` (with `direction`), `only`, and the [arguments](scenario-keys.md#args)
-  in `args`. An argument in bold is required.
+- *keys*: `for`, `topology` (with `direction`), `only`, and the arguments in `args`, which the list
+  below each table explains. An argument in bold is required.
 - *random*: the key that says how often the kind strikes in `faults.random`: `every`, or a
   `probability` per message. A kind without one works only in `faults.script`."""
 
@@ -121,9 +120,9 @@ def key_item(row: Row, places: list[str]) -> str:
 
 
 def keys_page(tables: Tables) -> Iterator[str]:
-    # faults.random has a key for each kind, and faults.md lists those.
+    # faults.md lists the keys of faults.random, which are the kinds, and their arguments.
     rows = [row for row in tables["keys"]
-            if row["key"] != "comment" and row["place"] != "faults.random"]
+            if row["key"] != "comment" and row["place"] not in ("faults.random", "args")]
     places = list(dict.fromkeys(row["place"] for row in rows))
     yield KEYS
     yield (f"The last sections list the {link_to('Properties', 'properties')} that `expect` names, "
@@ -173,8 +172,8 @@ def knobs_page(tables: Tables) -> Iterator[str]:
 def fault_row(row: Row) -> list[str]:
     keys = [f"`{key}`" for key, accepted in (("for", row["lasts"]), ("topology", row["topology"]),
                                              ("only", row["only"])) if accepted]
-    keys += [f"**`args.{name}`**" if name == row["needs"] else f"`args.{name}`"
-             for name in row["args"].split()]
+    keys += [f"**`args.{one['key']}`**" if one["required"] else f"`args.{one['key']}`"
+             for one in row["args"]]
     return [f"`{row['name']}`", prose(row["text"]), row["target"].replace("none", ""),
             ", ".join(keys),
             {"never": "", "every": "`every`", "per_message": "`probability`"}[row["placement"]]]
@@ -196,6 +195,12 @@ def faults_page(tables: Tables) -> Iterator[str]:
         if kinds[0]["damage"]:
             yield "These kinds corrupt or lose data, so the fault budget limits them."
         yield table(["kind", "effect", "target", "keys", "random"], map(fault_row, kinds))
+        owners: dict[str, list[str]] = {}
+        for kind in kinds:
+            for argument in kind["args"]:
+                owners.setdefault(key_item(argument, []), []).append(kind["name"])
+        yield bullets(item.replace(":", f" ({', '.join(f'`{name}`' for name in names)}):", 1)
+                      for item, names in owners.items())
 
 
 def events_page(tables: Tables) -> Iterator[str]:

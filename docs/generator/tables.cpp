@@ -3,9 +3,8 @@
 #include "broker_core/base/probes.h"
 #include "broker_core/posix/daemon.h"
 #include "broker_core/posix/machine_tuning.h"
-#include "faults/kinds.h"
+#include "faults/fault_type.h"
 #include "reports/terms/rules.h"
-#include "scenarios/src/draw/swarm_classes.h"
 #include "scenarios/src/format/keys.h"
 #include "scenarios/src/format/knobs.h"
 #include "scenarios/src/format/properties.h"
@@ -83,33 +82,22 @@ std::string_view placement_word(Placement placement) {
     return "";
 }
 
-struct KindText {
-    FaultKind kind;
-    std::string_view group;
-    std::string_view text;
-};
-
-constexpr std::array kind_texts = {
-#define BROKERSIM_KIND_TEXT(name, group, text) KindText{FaultKind::name, #group, text},
-    BROKERSIM_FAULT_KINDS(BROKERSIM_KIND_TEXT)
-#undef BROKERSIM_KIND_TEXT
-};
-
-json fault_json(const KindText& row) {
-    const KindRules& rules = rules_of(row.kind);
-    return {{"name", name_of(row.kind)},
-            {"group", row.group},
-            {"text", row.text},
-            {"target", target_word(rules.target)},
-            {"placement", placement_word(rules.placement)},
-            {"lasts", rules.lasts},
-            {"topology", rules.topology},
-            {"only", words_struck_by(row.kind) != 0},
-            {"args", rules.args},
-            {"needs", needed_argument(row.kind)},
-            {"damage", is_damage(row.kind)},
-            {"swarm", std::ranges::count(swarm_classes(), row.kind, &SwarmClass::kind) > 0 ||
-                          group_of(row.kind) == "consumer"}};
+json fault_json(FaultKind kind) {
+    json args = json::array();
+    for (const ArgumentRow& row : kind->args) {
+        args.emplace_back(key_json(row))["required"] = !row.example.empty();
+    }
+    return {{"name", kind->name},
+            {"group", kind->group},
+            {"text", kind->text},
+            {"target", target_word(kind->target)},
+            {"placement", placement_word(kind->placement)},
+            {"lasts", kind->has(Trait::lasts)},
+            {"topology", kind->has(Trait::topology)},
+            {"only", kind->messages != 0},
+            {"args", args},
+            {"damage", kind->has(Trait::damage)},
+            {"swarm", kind->swarm.percent > 0 || kind->group == "consumer"}};
 }
 
 json all_tables() {
@@ -120,8 +108,8 @@ json all_tables() {
     for (const KnobRow& row : knob_table()) {
         tables["knobs"].push_back(knob_json(row));
     }
-    for (const KindText& row : kind_texts) {
-        tables["faults"].push_back(fault_json(row));
+    for (FaultKind const kind : fault_kinds()) {
+        tables["faults"].push_back(fault_json(kind));
     }
     for (const PropertyRow& row : property_table()) {
         tables["properties"].push_back(

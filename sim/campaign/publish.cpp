@@ -1,7 +1,7 @@
 // Merges results, writes the reports, and returns the exit code.
 #include "sim/campaign/publish.h"
 
-#include "faults/not_simulated.h"
+#include "faults/fault_type.h"
 #include "files/escape.h"
 #include "files/installation.h"
 #include "files/output.h"

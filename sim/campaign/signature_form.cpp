@@ -45,7 +45,9 @@ std::vector<std::string> faults() {
     std::vector<std::string> all = {
         "none",        "crash.process", "crash.power", "crash.serve_then_power",
         "crash.mixed", "power"};  // stored files may have "power" for "crash.power"
-    all.insert(all.end(), fault_kind_names.begin(), fault_kind_names.end());
+    for (FaultKind const kind : fault_kinds()) {
+        all.emplace_back(kind->name);
+    }
     return all;
 }
 

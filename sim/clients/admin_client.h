@@ -5,7 +5,7 @@
 // client does not check the answers; rules R30 and R31 do.
 #pragma once
 
-#include "faults/move_order.h"
+#include "faults/engine/reach.h"
 #include "sim/clients/admin_call.h"
 #include "sim/clients/client.h"
 

@@ -20,7 +20,7 @@ Duration shortest(const RunConfig& config, Duration span) {
         gain_ppm = std::max<std::int64_t>(gain_ppm, clock.drift_ppm);
     }
     for (const Element& element : config.plan) {
-        gain_ppm += std::max(element.ppm, 0);
+        gain_ppm += std::max(element[arg::ppm], 0);
     }
     return Duration{span.nanoseconds() / (million + gain_ppm) * million};
 }
@@ -36,15 +36,8 @@ Duration longest_way(const Setting& setting) {
     Duration const latency = setting.network.largest_latency();
     Duration way = latency;
     for (const Element& element : setting.config.plan) {
-        bool const holds = element.kind == FaultKind::clog ||
-                           element.kind == FaultKind::bandwidth ||
-                           element.kind == FaultKind::pause || element.kind == FaultKind::suspend;
-        if (element.kind == FaultKind::slow_link) {
-            way += latency * element.factor;
-        } else if (element.kind == FaultKind::delay || element.kind == FaultKind::slow_cpu) {
-            way += element.by;
-        } else if (holds) {
-            way += element.lasts.value_or(setting.config.virtual_time);
+        if (element.kind->delays_requests != nullptr) {
+            way += element.kind->delays_requests(element, latency, setting.config.virtual_time);
         }
     }
     return way;

@@ -1,8 +1,8 @@
 // KafkaClients: connects the Kafka clients of a run to the network, the workload and the faults.
 #pragma once
 
+#include "faults/engine/reach.h"
 #include "sim/clients/client_roster.h"
-#include "sim/faults/client_control.h"
 #include "sim/kernel/senders.h"
 
 #include <cstdint>

@@ -1,9 +1,9 @@
 // MemberSet: the members of the run's consumer groups and their administrator, as faults see them.
 #pragma once
 
+#include "faults/engine/reach.h"
 #include "sim/clients/group/group_admin.h"
 #include "sim/clients/group/member.h"
-#include "sim/faults/member_control.h"
 
 #include <cstdint>
 #include <functional>

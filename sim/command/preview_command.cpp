@@ -1,7 +1,7 @@
 // `brokersim scenario preview`: plays some seeds, and counts which faults take effect and which
 // probes fire.
 #include "broker_core/base/probes.h"
-#include "faults/kinds.h"
+#include "faults/fault_type.h"
 #include "files/output.h"
 #include "reports/history/json_fields.h"
 #include "reports/results/results.h"
@@ -119,8 +119,7 @@ private:
         std::optional<std::string_view> const threats = threats_of(property);
         return !threats || std::ranges::any_of(sums_.faults, [&](const auto& of_kind) {
             const auto& [kind, sums] = of_kind;
-            return sums.seeds_effective > 0 && kind != "heal" && kind != "restart" &&
-                   (threats->empty() || has_word(*threats, kind));
+            return sums.seeds_effective > 0 && threatens(fault_kind(kind), *threats);
         });
     }
 

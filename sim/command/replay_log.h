@@ -1,7 +1,6 @@
 // The log of `replay`, and the options that stop it at an event.
 #pragma once
 
-#include "scenarios/src/draw/swarm_classes.h"
 #include "sim/findings/subject.h"
 
 #include <cstdint>

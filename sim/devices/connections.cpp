@@ -27,7 +27,7 @@ std::uint32_t Connections::open(std::uint32_t client, std::uint32_t broker) {
     }
     Time const at = times_.client_arrival(member, broker);
     for (MessageFault& fault : links_.faults()) {
-        if (fault.kind == FaultKind::refuse && (fault.brokers & broker_bit(broker)) != 0) {
+        if (fault.kind == LinkEffect::refuse && (fault.brokers & broker_bit(broker)) != 0) {
             ++fault.chances;
             links_.mark_effective(fault.element);
             connections_[id].closed_by_broker = true;

@@ -51,7 +51,7 @@ Time Datagrams::leave(MessageFault& fault, DatagramInFlight& datagram) {
     }
     if (lane->waiting.size() >= fault.queue_max) {
         for (const DatagramStrike& strike : datagram.strikes) {
-            if (strike.kind == FaultKind::duplicate && lane->newest == datagram.number) {
+            if (strike.kind == LinkEffect::duplicate && lane->newest == datagram.number) {
                 links_.mark_effective(strike.element);  // the duplicate has filled the queue
             }
         }
@@ -69,7 +69,7 @@ bool Datagrams::hold_in_clog(std::uint32_t slot) {
     std::uint32_t const ends = broker_bit(datagram.from) | broker_bit(datagram.to);
     bool is_held = false;
     for (MessageFault& fault : links_.faults()) {
-        if (fault.kind == FaultKind::clog && fault.strikes(ends, datagram.word)) {
+        if (fault.kind == LinkEffect::clog && fault.strikes(ends, datagram.word)) {
             ++fault.chances;
             links_.mark_effective(fault.element);
             if (!std::exchange(is_held, true)) {
@@ -84,7 +84,7 @@ std::optional<Time> Datagrams::pass_queues(Time at, std::uint32_t slot) {
     DatagramInFlight& datagram = in_flight_.at(slot);
     std::uint32_t const ends = broker_bit(datagram.from) | broker_bit(datagram.to);
     for (MessageFault& fault : links_.faults()) {
-        if (fault.kind == FaultKind::bandwidth && fault.strikes(ends, datagram.word)) {
+        if (fault.kind == LinkEffect::bandwidth && fault.strikes(ends, datagram.word)) {
             at = at + (leave(fault, datagram) - scheduler_.now());
         }
     }
@@ -125,27 +125,28 @@ void Datagrams::dispatch(Time at, DatagramInFlight&& datagram) {
         if (!fault.strikes(ends, word)) {
             continue;
         }
-        bool const drawn = fault.kind == FaultKind::drop || fault.kind == FaultKind::duplicate ||
-                           fault.kind == FaultKind::reorder;
+        bool const drawn = fault.kind == LinkEffect::drop || fault.kind == LinkEffect::duplicate ||
+                           fault.kind == LinkEffect::reorder;
         if (!drawn) {
             continue;  // other faults count the datagrams they could affect elsewhere
         }
-        datagram.may_be_copied = datagram.may_be_copied || fault.kind == FaultKind::duplicate;
+        datagram.may_be_copied = datagram.may_be_copied || fault.kind == LinkEffect::duplicate;
         // A reorder fault counts a chance to take effect only if datagrams follow each other
         // closely enough to overtake. A duplicate fault counts its chances on delivery.
         bool const soon = scheduler_.now() - sent_before < fault.by;
-        bool const counts = fault.kind == FaultKind::reorder ? soon : fault.kind == FaultKind::drop;
+        bool const counts =
+            fault.kind == LinkEffect::reorder ? soon : fault.kind == LinkEffect::drop;
         fault.chances += counts ? 1U : 0U;
         broker::Random random = draws_of(fault, from, to, datagram.number);
         if (!random.chance(fault.probability)) {
             continue;
         }
-        if (fault.kind == FaultKind::drop) {
+        if (fault.kind == LinkEffect::drop) {
             links_.mark_effective(fault.element);
             ++lost_;
             return;
         }
-        if (fault.kind == FaultKind::duplicate) {
+        if (fault.kind == LinkEffect::duplicate) {
             datagram.strikes.push_back(
                 {fault.element, fault.kind, times_.arrival(times_.draw(random), ends, word)});
             continue;
@@ -161,7 +162,7 @@ void Datagrams::dispatch(Time at, DatagramInFlight&& datagram) {
 
 void Datagrams::send_copies(const DatagramInFlight& original) {
     for (const DatagramStrike& strike : original.strikes) {
-        if (strike.kind == FaultKind::duplicate) {
+        if (strike.kind == LinkEffect::duplicate) {
             DatagramInFlight copy = original;
             copy.strikes = {strike};
             dispatch(strike.at, std::move(copy));
@@ -173,13 +174,13 @@ void Datagrams::delivered(const DatagramInFlight& datagram) {
     std::size_t const link = links_.number(datagram.from, datagram.to);
     std::uint32_t const ends = broker_bit(datagram.from) | broker_bit(datagram.to);
     for (MessageFault& fault : links_.faults()) {
-        bool const copies = datagram.may_be_copied && fault.kind == FaultKind::duplicate &&
+        bool const copies = datagram.may_be_copied && fault.kind == LinkEffect::duplicate &&
                             fault.strikes(ends, datagram.word);
         fault.chances += copies ? 1U : 0U;
     }
     Order& order = orders_[link];
     for (const DatagramStrike& strike : datagram.strikes) {
-        if (strike.kind == FaultKind::reorder) {
+        if (strike.kind == LinkEffect::reorder) {
             if (datagram.number < order.newest && order.newest_at >= strike.at) {
                 links_.mark_effective(strike.element);
             }
@@ -213,7 +214,7 @@ void Datagrams::enqueue(std::uint32_t slot) {
             const DatagramInFlight& other = in_flight_.at(waiting);
             bool const is_twin = waiting != slot && other.number == datagram.number;
             for (const DatagramStrike& strike : other.strikes) {
-                if (strike.kind == FaultKind::reorder ? strike.at < scheduler_.now() : is_twin) {
+                if (strike.kind == LinkEffect::reorder ? strike.at < scheduler_.now() : is_twin) {
                     links_.mark_effective(strike.element);
                 }
             }

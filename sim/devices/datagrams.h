@@ -25,7 +25,7 @@ using broker::Bytes;
 /// arrives.
 struct DatagramStrike {
     std::uint32_t element = 0;
-    FaultKind kind = FaultKind::duplicate;
+    LinkEffect kind = LinkEffect::duplicate;
     Time at;  // duplicate: when the copy arrives; reorder: when the datagram would have arrived
 };
 

@@ -47,27 +47,27 @@ bool fails_at(ErrorAt error_at, DiskWork work) {
 }
 
 bool could_strike(const DiskError& error, DiskWork work) {
-    FaultKind const kind = error.kind;
-    if (kind == FaultKind::disk_full) {
+    DiskErrorKind const kind = error.kind;
+    if (kind == DiskErrorKind::disk_full) {
         return is_full_at(error.full_at, work);
     }
-    if (kind == FaultKind::file_error) {
+    if (kind == DiskErrorKind::file_error) {
         return fails_at(error.error_at, work);
     }
-    if (kind == FaultKind::write_error || kind == FaultKind::short_write) {
+    if (kind == DiskErrorKind::write_error || kind == DiskErrorKind::short_write) {
         return work == DiskWork::write || work == DiskWork::grow;
     }
-    if (kind == FaultKind::sync_error) {
+    if (kind == DiskErrorKind::sync_error) {
         return work == DiskWork::sync || work == DiskWork::sync_in_place ||
                work == DiskWork::sync_names;
     }
-    bool const reads = kind == FaultKind::read_error || kind == FaultKind::short_read;
+    bool const reads = kind == DiskErrorKind::read_error || kind == DiskErrorKind::short_read;
     return reads && work == DiskWork::read;
 }
 
 /// Whether the fault shortens an operation instead of failing it.
-bool is_short_io(FaultKind kind) {
-    return kind == FaultKind::short_write || kind == FaultKind::short_read;
+bool is_short_io(DiskErrorKind kind) {
+    return kind == DiskErrorKind::short_write || kind == DiskErrorKind::short_read;
 }
 
 }  // namespace
@@ -99,7 +99,7 @@ bool DiskErrors::strikes(Active& active, DiskWork work, std::uint32_t inode, boo
     if (!could_strike(error, work) || is_short_io(error.kind)) {
         return false;
     }
-    if (error.kind != FaultKind::sync_error) {
+    if (error.kind != DiskErrorKind::sync_error) {
         return true;
     }
     bool const writeback = error.during == During::writeback;
@@ -117,7 +117,7 @@ DiskStrike DiskErrors::strike_by_errors(DiskWork work, std::uint32_t inode, bool
             return false;
         }
         if (strike.outcome == broker::DiskOutcome::ok) {
-            strike.outcome = active.error.kind == FaultKind::disk_full
+            strike.outcome = active.error.kind == DiskErrorKind::disk_full
                                  ? broker::DiskOutcome::no_space
                                  : broker::DiskOutcome::io_error;
         }
@@ -128,7 +128,8 @@ DiskStrike DiskErrors::strike_by_errors(DiskWork work, std::uint32_t inode, bool
     return strike;
 }
 
-std::uint64_t DiskErrors::cut_short(FaultKind kind, std::uint64_t length, broker::Random& random) {
+std::uint64_t DiskErrors::cut_short(DiskErrorKind kind, std::uint64_t length,
+                                    broker::Random& random) {
     if (length < 2) {
         return 0;
     }
@@ -148,7 +149,7 @@ std::vector<std::uint32_t> DiskErrors::strike_writeback() {
     std::vector<std::uint32_t> struck;
     std::erase_if(errors_, [&](const Active& active) {
         const DiskError& error = active.error;
-        if (error.kind != FaultKind::sync_error || error.during != During::writeback ||
+        if (error.kind != DiskErrorKind::sync_error || error.during != During::writeback ||
             error.nth > 1) {
             return false;
         }

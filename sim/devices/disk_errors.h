@@ -33,10 +33,48 @@ enum class DiskWork : std::uint8_t {
 };
 inline constexpr std::size_t disk_work_count = 11;
 
+enum class DiskErrorKind : std::uint8_t {
+    sync_error,
+    write_error,
+    file_error,
+    read_error,
+    short_write,
+    short_read,
+    disk_full,
+};
+
+/// Which operations a full disk rejects.
+enum class FullAt : std::uint8_t {
+    any,    // writes that need space, creates, renames
+    write,  // writes only
+    sync,   // space is allocated only by a sync
+    create,
+    rename,
+};
+
+/// Which operations a file_error strikes. Each may take effect although it fails.
+enum class ErrorAt : std::uint8_t {
+    any,  // a random one of the others
+    create,
+    rename,
+    remove,
+    resize,  // truncations and allocations
+    directory_sync,
+};
+
+/// How many operations fail.
+enum class Strikes : std::uint8_t { once, all };
+
+/// When pages fail to reach the media.
+enum class During : std::uint8_t {
+    sync,       // during a sync, which reports it (except with SyncFailure::late)
+    writeback,  // after a write completed; the next sync of the file reports it
+};
+
 struct DiskError {
     std::uint32_t element = 0;
-    FaultKind kind = FaultKind::write_error;  // one of the kinds in sim/faults/disk_errors.cpp
-    FullAt full_at = FullAt::any;             // disk_full
+    DiskErrorKind kind = DiskErrorKind::write_error;
+    FullAt full_at = FullAt::any;  // disk_full
     Strikes strikes = Strikes::once;
     During during = During::sync;     // sync_error
     std::uint32_t nth = 1;            // sync_error: fails the nth sync of a file from now on
@@ -65,7 +103,7 @@ public:
     }
     /// Applies short_read or short_write faults to an operation of `length` bytes. Returns how many
     /// bytes are missing at its end: 0 without a fault, and never all of them.
-    std::uint64_t cut_short(FaultKind kind, std::uint64_t length, broker::Random& random);
+    std::uint64_t cut_short(DiskErrorKind kind, std::uint64_t length, broker::Random& random);
     /// Returns the faults that fail the immediate writeback of a completed write.
     std::vector<std::uint32_t> strike_writeback();
     /// Counts an error that is reported to the node, and marks its faults as effective.

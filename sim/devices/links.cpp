@@ -37,14 +37,14 @@ void Links::mark_cut(std::uint32_t from, std::uint32_t to, std::uint32_t word) {
 
 void Links::summarise_faults() {
     has_delays_ = !delays_.empty() ||
-                  std::ranges::count(faults_, FaultKind::slow_link, &MessageFault::kind) > 0;
+                  std::ranges::count(faults_, LinkEffect::slow_link, &MessageFault::kind) > 0;
     has_queues_ = std::ranges::any_of(faults_, [](const MessageFault& fault) {
-        return fault.kind == FaultKind::clog || fault.kind == FaultKind::bandwidth;
+        return fault.kind == LinkEffect::clog || fault.kind == LinkEffect::bandwidth;
     });
 }
 
 void Links::begin(const MessageFault& fault) {
-    if (fault.kind == FaultKind::delay) {
+    if (fault.kind == LinkEffect::delay) {
         delays_.begin(fault.element, fault.filter(), fault.by);
     } else {
         faults_.push_back(fault);
@@ -55,7 +55,7 @@ void Links::begin(const MessageFault& fault) {
 std::optional<MessageFault> Links::end(std::uint32_t element) {
     if (delays_.end(element)) {
         summarise_faults();
-        return MessageFault{.element = element, .kind = FaultKind::delay};
+        return MessageFault{.element = element, .kind = LinkEffect::delay};
     }
     auto const at = std::find_if(faults_.begin(), faults_.end(), [=](const MessageFault& fault) {
         return fault.element == element;
@@ -91,7 +91,7 @@ std::int64_t Links::slowed(std::uint32_t ends, std::uint32_t word) {
     constexpr std::int64_t factor_max = 1'000'000'000'000;
     std::int64_t factor = 1;
     for (MessageFault& fault : faults_) {
-        if (fault.kind == FaultKind::slow_link && fault.strikes(ends, word) && fault.factor > 1) {
+        if (fault.kind == LinkEffect::slow_link && fault.strikes(ends, word) && fault.factor > 1) {
             factor = std::min<std::int64_t>(factor * fault.factor, factor_max);
             if (++fault.chances == 1) {
                 mark_effective(fault.element);
@@ -112,9 +112,9 @@ Duration Links::delay_of(std::uint32_t from, std::uint32_t to, Duration latency_
         if ((fault.brokers & (broker_bit(from) | broker_bit(to))) == 0) {
             continue;
         }
-        if (fault.kind == FaultKind::reorder) {
+        if (fault.kind == LinkEffect::reorder) {
             added += fault.by * 10;  // the cap of the random delay
-        } else if (fault.kind == FaultKind::slow_link && fault.factor > 1) {
+        } else if (fault.kind == LinkEffect::slow_link && fault.factor > 1) {
             slowed = slowed_by(slowed, fault.factor);
         }
     }
@@ -130,9 +130,9 @@ LinkState Links::state_of(std::uint32_t from, std::uint32_t to, Duration latency
         if ((fault.brokers & (broker_bit(from) | broker_bit(to))) == 0) {
             continue;
         }
-        if (fault.kind == FaultKind::drop) {
+        if (fault.kind == LinkEffect::drop) {
             loss += fault.probability.parts_per_billion;
-        } else if (fault.kind == FaultKind::clog || fault.kind == FaultKind::bandwidth) {
+        } else if (fault.kind == LinkEffect::clog || fault.kind == LinkEffect::bandwidth) {
             holds_back = true;
         }
     }

@@ -22,10 +22,21 @@ namespace brokersim {
 using broker::Duration;
 using broker::Time;
 
+enum class LinkEffect : std::uint8_t {
+    drop,
+    duplicate,
+    reorder,
+    delay,
+    clog,
+    slow_link,
+    bandwidth,
+    refuse,
+};
+
 /// A fault on messages that is in force.
 struct MessageFault {
     std::uint32_t element = 0;
-    FaultKind kind = FaultKind::drop;
+    LinkEffect kind = LinkEffect::drop;
     Probability probability;
     Duration by;
     std::uint32_t brokers = UINT32_MAX;  // bit mask: messages from or to these brokers

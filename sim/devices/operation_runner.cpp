@@ -38,7 +38,7 @@ broker::Result<Bytes> OperationRunner::read(std::string_view name, std::uint64_t
     }
     length = std::min(length, file.size - std::min(offset, file.size));
     if (faults_.errors.any()) {
-        length -= faults_.errors.cut_short(FaultKind::short_read, length, short_random_);
+        length -= faults_.errors.cut_short(DiskErrorKind::short_read, length, short_random_);
     }
     Bytes content = file.read(offset, length);
     if (faults_.damage.any() && !faults_.damage.read(*inode, offset, content)) {
@@ -101,7 +101,7 @@ DiskDone OperationRunner::complete(DiskOperation& op) {
     }
     std::uint64_t missing = 0;
     if (op.is_write() && errors.any()) {
-        missing = errors.cut_short(FaultKind::short_write, op.data.size(), short_random_);
+        missing = errors.cut_short(DiskErrorKind::short_write, op.data.size(), short_random_);
         op.data.resize(op.data.size() - missing);
     }
     perform(op);

@@ -2,7 +2,7 @@
 #include "sim/findings/run_text.h"
 
 #include "broker_core/base/append_text.h"
-#include "faults/not_simulated.h"
+#include "faults/fault_type.h"
 #include "files/escape.h"
 #include "files/installation.h"
 #include "reports/check.h"

@@ -2,8 +2,8 @@
 #include "sim/kernel/disk_schedule.h"
 
 #include "broker_core/base/check.h"
+#include "faults/engine/fault_engine.h"
 #include "sim/devices/operation_text.h"
-#include "sim/faults/fault_engine.h"
 #include "sim/kernel/machine.h"
 
 #include <algorithm>

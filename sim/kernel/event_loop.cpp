@@ -1,9 +1,9 @@
 // Takes one event after the other from the scheduler, and changes the phases.
 #include "sim/kernel/event_loop.h"
 
+#include "faults/engine/fault_engine.h"
 #include "sim/engine/check_tripped.h"
 #include "sim/engine/work_text.h"
-#include "sim/faults/fault_engine.h"
 #include "sim/kernel/machines.h"
 #include "sim/kernel/workload.h"
 #include "sim/observer.h"

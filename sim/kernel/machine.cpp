@@ -1,7 +1,7 @@
 // Functions of a single machine: its timer, and which faults took effect.
 #include "sim/kernel/machine.h"
 
-#include "sim/faults/fault_engine.h"
+#include "faults/engine/fault_engine.h"
 
 #include <algorithm>
 

@@ -2,14 +2,13 @@
 #pragma once
 
 #include "broker_core/base/random.h"
+#include "faults/engine/reach.h"
 #include "scenarios/src/format/run_config.h"
 #include "sim/devices/virtual_disk.h"
 #include "sim/engine/holds.h"
 #include "sim/engine/host_clock.h"
 #include "sim/engine/process_timers.h"
 #include "sim/engine/scheduler.h"
-#include "sim/faults/cluster_view.h"
-#include "sim/faults/machine_control.h"
 #include "sim/kernel/disk_schedule.h"
 
 #include <deque>

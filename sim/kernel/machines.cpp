@@ -1,7 +1,7 @@
 // Queues and releases the events of paused or busy hosts, and marks those faults as effective.
 #include "sim/kernel/machines.h"
 
-#include "sim/faults/fault_engine.h"
+#include "faults/engine/fault_engine.h"
 
 #include <algorithm>
 #include <utility>

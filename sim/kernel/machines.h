@@ -2,8 +2,8 @@
 // is busy or its disk is stalled.
 #pragma once
 
-#include "sim/faults/fault_engine.h"
-#include "sim/faults/machine_control.h"
+#include "faults/engine/fault_engine.h"
+#include "faults/engine/reach.h"
 #include "sim/kernel/machine.h"
 
 #include <fmt/core.h>

@@ -1,7 +1,7 @@
 // Wires the parts of a run of a system, and routes its events.
 #include "sim/kernel/simulation.h"
 
-#include "sim/faults/active_fault.h"
+#include "faults/engine/active_fault.h"
 #include "sim/observer.h"
 
 #include <fmt/core.h>
@@ -27,7 +27,7 @@ Simulation::Simulation(const RunConfig& config, Trace& trace, const SystemClient
               config.limits,
               config.seed,
               FaultReach{view_, nodes_, nodes_.machines(), nodes_, admin_, clients_->for_faults(),
-                         network_, scheduler_, &make_general_fault},
+                         network_, scheduler_},
               trace,
               [this](std::string_view event, std::uint32_t host, std::string_view fault) {
                   tell(event, host, fault, {});

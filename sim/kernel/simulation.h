@@ -1,7 +1,7 @@
 // Simulation: one run of a system (sim/systems/system.h), from empty disks to a complete history.
 #pragma once
 
-#include "sim/faults/fault_engine.h"
+#include "faults/engine/fault_engine.h"
 #include "sim/kernel/event_loop.h"
 #include "sim/kernel/log_clients.h"
 #include "sim/kernel/recovery_check.h"

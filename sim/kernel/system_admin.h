@@ -1,7 +1,7 @@
 // SystemAdmin: asks the leader of a system to hand over, or to change its members.
 #pragma once
 
-#include "sim/faults/topic_control.h"
+#include "faults/engine/reach.h"
 #include "sim/kernel/system_nodes.h"
 
 namespace brokersim {

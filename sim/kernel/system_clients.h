@@ -4,9 +4,9 @@
 // message of its own to each log, the probe, and then reads all logs to their ends.
 #pragma once
 
+#include "faults/engine/reach.h"
 #include "reports/diagnosis/timeline.h"
 #include "reports/history.h"
-#include "sim/faults/client_control.h"
 #include "sim/kernel/run_context.h"
 #include "sim/kernel/senders.h"
 #include "sim/systems/system.h"

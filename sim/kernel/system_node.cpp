@@ -85,7 +85,11 @@ sys::Duration SystemNode::wall_time() {
 
 sys::TimerId SystemNode::after(sys::Duration delay, std::function<void()> task) {
     constexpr sys::Duration beyond_any_run = std::chrono::years{10};
-    Time const due{(now() + std::clamp(delay, sys::Duration{}, beyond_any_run)).count()};
+    return add_timer(Time{(now() + std::clamp(delay, sys::Duration{}, beyond_any_run)).count()},
+                     std::move(task));
+}
+
+sys::TimerId SystemNode::add_timer(Time due, std::function<void()> task) {
     life.timers.emplace(std::pair{due, ++last_timer_}, std::move(task));
     return last_timer_;
 }

@@ -87,6 +87,8 @@ public:
     [[nodiscard]] bool takes_events() const { return life.is_serving && !fiber.waits(); }
     /// Counts a call of the process, and returns whether it may have an effect.
     bool takes_call();
+    /// due: on the monotonic clock.
+    sys::TimerId add_timer(Time due, std::function<void()> task);
     /// Reports a call that the interface forbids, unless `is_allowed`. Returns that.
     bool allows(bool is_allowed, std::string_view call, std::string_view argument);
     void add_answer(std::function<void()> send);

@@ -153,6 +153,20 @@ bool SystemNodes::apply_step(SystemNode& node, std::uint64_t submitted) {
     return true;
 }
 
+void SystemNodes::call(std::uint32_t host, std::uint32_t element,
+                       const std::function<bool(sys::Process&)>& task) {
+    // As a timer, the task waits while the process is blocked or paused, and dies with it.
+    SystemNode& node = nodes_[host];
+    node.add_timer(node.host.clock.at(run_.now()).monotonic, [this, &node, element, task] {
+        if (task(*node.life.process)) {
+            faults_.mark_effective(element);
+        }
+    });
+    if (!node.fiber.waits()) {
+        arm_timer(node.host, run_.scheduler);
+    }
+}
+
 void SystemNodes::release(SystemNode& node) {
     for (Outgoing& one : node.outgoing) {
         if (one.answer) {

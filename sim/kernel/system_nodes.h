@@ -1,9 +1,8 @@
 // SystemNodes: starts, steps, stops and crashes the processes of a system.
 #pragma once
 
+#include "faults/engine/reach.h"
 #include "sim/devices/disk_watcher.h"
-#include "sim/faults/disk_control.h"
-#include "sim/faults/process_control.h"
 #include "sim/kernel/machines.h"
 #include "sim/kernel/system_node.h"
 
@@ -38,6 +37,8 @@ public:
     bool crash_in_step(std::uint32_t host, CrashKind kind, CrashShape shape,
                        std::uint32_t element) override;
     void spare(std::uint32_t host, std::uint32_t element) override;
+    void call(std::uint32_t host, std::uint32_t element,
+              const std::function<bool(sys::Process&)>& task) override;
 
     // DiskControl
     [[nodiscard]] VirtualDisk& disk(std::uint32_t host) override { return *nodes_[host].host.disk; }

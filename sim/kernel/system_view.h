@@ -1,7 +1,7 @@
 // SystemView: shows faults the nodes of a system by their facts.
 #pragma once
 
-#include "sim/faults/cluster_view.h"
+#include "faults/engine/reach.h"
 #include "sim/kernel/system_nodes.h"
 
 #include <optional>

@@ -1,7 +1,7 @@
 // When a step begins, and which producer sends its next message to which partition.
 #include "sim/kernel/workload.h"
 
-#include "sim/faults/fault_engine.h"
+#include "faults/engine/fault_engine.h"
 
 #include <algorithm>
 

@@ -1,6 +1,7 @@
 // Parses the user's `--on` shell commands, and finds out which of them a fault plan needs.
 #include "sim/live/broker_commands.h"
 
+#include "faults/fault_type.h"
 #include "sim/process/exit_code.h"
 
 #include <fmt/core.h>
@@ -8,7 +9,6 @@
 #include <algorithm>
 #include <arpa/inet.h>
 #include <array>
-#include <initializer_list>
 #include <regex>
 #include <utility>
 
@@ -171,24 +171,11 @@ std::string with_numbers(std::string pattern, const BrokerAddress& broker) {
 
 /// Whether playing the fault may need the user's command for `action`, such as "kill".
 bool acts(const Element& element, std::string_view action) {
-    using K = FaultKind;
-    auto const is_one_of = [&element](std::initializer_list<K> kinds) {
-        return std::find(kinds.begin(), kinds.end(), element.kind) != kinds.end();
-    };
-    bool const rolls = element.kind == K::rolling_restart;
-    bool const kills = is_one_of({K::crash, K::all_down, K::start_order, K::crash_loop}) ||
-                       (rolls && !element.graceful);
-    bool const stops = element.kind == K::shutdown || (rolls && element.graceful);
-    if (action == "kill") {
-        return kills;
-    }
-    if (action == "stop") {
-        return stops;
-    }
-    if (action == "start") {
-        return kills || stops || element.kind == K::restart;
-    }
-    return is_one_of({K::pause, K::suspend});
+    bool const stops = element.kind->has(Trait::stops) || element[arg::graceful];
+    return action == "kill"    ? kills(element)
+           : action == "stop"  ? stops
+           : action == "start" ? kills(element) || stops || element.kind->has(Trait::starts)
+                               : element.kind->has(Trait::pauses);
 }
 
 }  // namespace

@@ -9,10 +9,6 @@
 namespace brokersim {
 namespace {
 
-constexpr std::array stops_broker = {FaultKind::crash,      FaultKind::shutdown,
-                                     FaultKind::crash_loop, FaultKind::rolling_restart,
-                                     FaultKind::pause,      FaultKind::suspend};
-
 bool names_leader(const std::vector<Target>& targets) {
     return std::ranges::count(targets, TargetKind::leader, &Target::kind) > 0;
 }
@@ -21,15 +17,15 @@ bool takes_leader_out(const Element& element) {
     if (is_by_chance(element)) {
         return false;
     }
-    if (element.kind == FaultKind::partition) {
+    if (element.kind->name == "partition") {
         return element.shape == Shape::leader || element.shape == Shape::leader_with_clients ||
                std::ranges::any_of(element.groups, names_leader);
     }
-    if (element.kind == FaultKind::rolling_restart && element.target.kind == TargetKind::all) {
+    if (element.kind->name == "rolling_restart" && element.target.kind == TargetKind::all) {
         return true;
     }
     return element.target.kind == TargetKind::leader &&
-           std::ranges::count(stops_broker, element.kind) > 0;
+           element.kind->traits.overlap({Trait::kills, Trait::stops, Trait::pauses});
 }
 
 bool expects(const ExpectSpec& expect, broker::Probe probe) {

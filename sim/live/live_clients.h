@@ -4,8 +4,8 @@
 // of its own; the code here runs only in the thread of LiveWorld, which calls work().
 #pragma once
 
+#include "faults/engine/reach.h"
 #include "sim/clients/setting.h"
-#include "sim/faults/client_control.h"
 #include "sim/kernel/senders.h"
 #include "sim/live/kafka.h"
 #include "sim/live/live_run.h"

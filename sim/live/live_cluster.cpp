@@ -3,7 +3,7 @@
 
 #include "broker_core/posix/machine_tuning.h"
 #include "broker_core/protocol/reassignments.h"
-#include "sim/faults/fault_engine.h"
+#include "faults/engine/fault_engine.h"
 #include "sim/live/kafka.h"
 #include "sim/process/exit_code.h"
 

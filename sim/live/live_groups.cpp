@@ -3,7 +3,7 @@
 
 #include "broker_core/protocol/group_admin.h"
 #include "broker_core/protocol/group_offsets.h"
-#include "sim/faults/fault_engine.h"
+#include "faults/engine/fault_engine.h"
 #include "sim/process/exit_code.h"
 
 #include <fmt/core.h>

@@ -46,11 +46,6 @@ public:
     /// the cluster refuses a group.
     void look();
 
-    /// Whether a real administrator can do that.
-    static bool can(GroupAction action) {
-        return action >= GroupAction::list && action <= GroupAction::set_offsets;
-    }
-
     // These require a coordinator for each group.
     /// action: list, describe, delete_group or set_offsets. offsets: for set_offsets, by partition
     /// id. The fault `element` counts as effective once the coordinator answers.

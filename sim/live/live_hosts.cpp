@@ -1,7 +1,7 @@
 // Tracks the broker processes, and reports their changes to the fault engine and the history.
 #include "sim/live/live_hosts.h"
 
-#include "sim/faults/fault_engine.h"
+#include "faults/engine/fault_engine.h"
 #include "sim/process/exit_code.h"
 #include "sim/world/announcements.h"
 

@@ -1,8 +1,8 @@
 // LiveHosts: starts, stops, kills, pauses and watches the processes of real brokers.
 #pragma once
 
+#include "faults/engine/reach.h"
 #include "sim/clients/setting.h"
-#include "sim/faults/reach.h"
 #include "sim/live/brokers.h"
 #include "sim/live/observations.h"
 #include "sim/rules/violation.h"

@@ -1,7 +1,7 @@
 // Runs each instance of a member as a child process, which signals and orders control.
 #include "sim/live/live_members.h"
 
-#include "sim/faults/cluster_view.h"
+#include "faults/engine/reach.h"
 #include "sim/live/kafka.h"
 #include "sim/live/member_program.h"
 #include "sim/live/proxies.h"

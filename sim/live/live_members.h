@@ -1,7 +1,7 @@
 // LiveMembers: starts, strikes and listens to the processes that are the members of a live run.
 #pragma once
 
-#include "sim/faults/member_control.h"
+#include "faults/engine/reach.h"
 #include "sim/live/live_groups.h"
 #include "sim/live/member_log.h"
 #include "sim/process/subprocess.h"

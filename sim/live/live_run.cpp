@@ -29,8 +29,7 @@ constexpr std::string_view wait_hint = "; --recovery-wait allows more time";
 
 /// Whether the fault is a scripted rolling restart that is still in progress.
 bool is_scripted_roll(const ElementState& state) {
-    return state.active && state.element.scripted &&
-           state.element.kind == FaultKind::rolling_restart;
+    return state.active && state.element.scripted && state.element.kind->name == "rolling_restart";
 }
 
 /// Partitions that have vanished are left out of every wait.

@@ -2,7 +2,7 @@
 // processes and clients.
 #include "sim/live/live_world.h"
 
-#include "sim/broker_faults/broker_faults.h"
+#include "faults/engine/reach.h"
 #include "sim/process/exit_code.h"
 #include "sim/world/client_set.h"
 
@@ -44,9 +44,8 @@ LiveWorld::LiveWorld(const LiveRound& played)
       faults{config.plan,
              config.limits,
              config.seed,
-             FaultReach{cluster, hosts, hosts, hosts, cluster, clients, network, scheduler,
-                        &make_fault, nullptr, nullptr, &cluster,
-                        config.members.empty() ? nullptr : &members},
+             FaultReach{cluster, hosts, hosts, hosts, cluster, clients, network, scheduler, nullptr,
+                        nullptr, &cluster, config.members.empty() ? nullptr : &members},
              trace,
              [this](std::string_view event, std::uint32_t host, std::string_view fault) {
                  announcements.tell(event, host, 1, fault);

@@ -5,7 +5,7 @@
 // suspended: faults keep their order and spacing, and an outage lasts as long as the scenario says.
 #pragma once
 
-#include "sim/faults/fault_engine.h"
+#include "faults/engine/fault_engine.h"
 #include "sim/kernel/workload.h"
 #include "sim/live/live_clients.h"
 #include "sim/live/live_cluster.h"

@@ -3,9 +3,8 @@
 
 #include "broker_core/base/probes.h"
 #include "broker_core/posix/topic_flag.h"
-#include "faults/kinds.h"
+#include "faults/fault_type.h"
 #include "scenarios/src/format/properties.h"
-#include "sim/live/live_groups.h"
 
 #include <fmt/core.h>
 
@@ -18,18 +17,6 @@
 namespace brokersim {
 namespace {
 
-constexpr std::array everywhere = {FaultKind::crash,       FaultKind::shutdown,
-                                   FaultKind::restart,     FaultKind::all_down,
-                                   FaultKind::start_order, FaultKind::rolling_restart,
-                                   FaultKind::crash_loop,  FaultKind::pause,
-                                   FaultKind::suspend,     FaultKind::heal};
-constexpr std::array with_proxies = {
-    FaultKind::partition, FaultKind::flap,  FaultKind::client_partition, FaultKind::delay,
-    FaultKind::slow_link, FaultKind::clog,  FaultKind::bandwidth,        FaultKind::reset,
-    FaultKind::half_open, FaultKind::refuse};
-/// Faults that are played through Kafka's AlterPartitionReassignments request.
-constexpr std::array with_reassignments = {FaultKind::add_voter, FaultKind::remove_voter,
-                                           FaultKind::replace_voter, FaultKind::joint_change};
 /// The events, besides probes, that a live run can observe.
 constexpr std::array<std::string_view, 10> visible_events = {
     "node_up",   "node_down",        "node_recovered", "fault_started",   "fault_ended",
@@ -66,41 +53,6 @@ bool is_seen_role(TargetKind target) {
            target != TargetKind::former_leader;
 }
 
-/// Why a fault of this kind cannot be played; empty: it can.
-std::string_view why_impossible(FaultKind kind, LivePlace place) {
-    if (contains(everywhere, kind) || group_of(kind) == "consumer") {
-        return "";
-    }
-    if (contains(with_proxies, kind) || contains(with_reassignments, kind)) {
-        return place == LivePlace::local ? "" : "only for brokers that this program starts";
-    }
-    return is_administration(kind) ? "brokerd takes no such request"
-                                   : "only a simulated machine does that on request";
-}
-
-std::optional<Obstacle> obstacle_of(const Element& element, LivePlace place) {
-    std::string const what = fmt::format("fault \"{}\" ({})", element.id, name_of(element.kind));
-    if (std::string_view const why = why_impossible(element.kind, place); !why.empty()) {
-        return Obstacle{std::string{name_of(element.kind)}, fmt::format("{}: {}", what, why)};
-    }
-    if (element.only != 0) {
-        return Obstacle{"only", what + ": a proxy does not know the kinds of messages"};
-    }
-    if (element.then != AfterMove::wait) {
-        return Obstacle{"then", what + ": the administrator of a live run asks only once"};
-    }
-    if (!is_seen_role(element.target.kind) ||
-        (element.target.kind == TargetKind::source && hides_source(element.trigger.event, place))) {
-        return Obstacle{"roles", what + fmt::format(": nothing outside shows which broker is {}",
-                                                    element.target.text)};
-    }
-    if (!is_visible(element.trigger, place)) {
-        return Obstacle{"events", what + fmt::format(": nothing outside shows the event {}",
-                                                     element.trigger.event)};
-    }
-    return std::nullopt;
-}
-
 bool names_offsets(std::string_view text) {
     return text.find(fmt::format("{}/0", offsets_topic_name)) != std::string_view::npos;
 }
@@ -115,42 +67,41 @@ bool needs_offsets(const Element& element) {
         return std::ranges::any_of(targets,
                                    [](const Target& one) { return names_offsets(one.text); });
     };
-    return names_offsets(element.target.text) || names_offsets(element.partition_text) ||
+    return names_offsets(element.target.text) || names_offsets(element.text(arg::partition)) ||
            names_offsets(element.trigger.target) || std::ranges::any_of(element.groups, in_group) ||
-           (is_administration(element.kind) && element.target.kind == TargetKind::coordinator);
+           (element.kind->has(Trait::asks_leader) &&
+            element.target.kind == TargetKind::coordinator);
 }
 
 constexpr std::string_view hidden_offsets =
     "a live run sees no partition of offsets, only coordinator(GROUP)";
 
-/// The obstacles that only a run with members has.
-std::optional<Obstacle> group_obstacle_of(const Element& element, const RunConfig& config) {
-    std::string const what = fmt::format("fault \"{}\" ({})", element.id, name_of(element.kind));
-    if (needs_offsets(element)) {
-        return Obstacle{"offsets_topic", fmt::format("{}: {}", what, hidden_offsets)};
+/// Why the fault cannot be played, whatever its arguments.
+std::optional<LiveFit::Gap> gap_of(const Element& element, const RunConfig& config,
+                                   LivePlace place) {
+    std::string const kind{element.kind->name};
+    if (element.kind->live == Live::nowhere) {
+        return {{kind, element.kind->has(Trait::asks_leader)
+                           ? "brokerd takes no such request"
+                           : "only a simulated machine does that on request"}};
     }
-    if (element.phase == MemberPhase::syncing || element.part == StallPart::sync) {
-        return Obstacle{"sync", what + ": librdkafka neither shows nor holds back its SyncGroup"};
+    if (element.kind->live == Live::own_brokers && place != LivePlace::local) {
+        return {{kind, "only for brokers that this program starts"}};
     }
-    if (element.group_action != GroupAction::any && !LiveGroups::can(element.group_action)) {
-        return Obstacle{"group_admin",
-                        what + ": a live run only lists, describes, deletes and sets offsets"};
+    if (element.only != 0) {
+        return {{"only", "a proxy does not know the kinds of messages"}};
     }
-    if (element.kind == FaultKind::member_resubscribe && config.topics.size() < 2) {
-        return Obstacle{"member_resubscribe", what + ": a real member needs two topics for that"};
+    if (!is_seen_role(element.target.kind) ||
+        (element.target.kind == TargetKind::source && hides_source(element.trigger.event, place))) {
+        return {{"roles", "nothing outside shows which broker is " + element.target.text}};
+    }
+    if (!is_visible(element.trigger, place)) {
+        return {{"events", "nothing outside shows the event " + element.trigger.event}};
+    }
+    if (!config.members.empty() && needs_offsets(element)) {
+        return {{"offsets_topic", std::string{hidden_offsets}}};
     }
     return std::nullopt;
-}
-
-bool loses_power(CrashKind kind) {
-    return kind == CrashKind::power || kind == CrashKind::serve_then_power;
-}
-
-bool crashes(const Element& element) {
-    FaultKind const kind = element.kind;
-    return kind == FaultKind::crash || kind == FaultKind::all_down ||
-           kind == FaultKind::start_order || kind == FaultKind::crash_loop ||
-           (kind == FaultKind::rolling_restart && !element.graceful);
 }
 
 class Adapter {
@@ -159,21 +110,33 @@ public:
         : adapted_{adapted}, place_{place}, without_{without} {}
 
     void take_plan() {
-        std::vector<Element>& plan = adapted_.config.plan;
-        std::size_t const erased = std::erase_if(plan, [this](const Element& element) {
-            std::optional<Obstacle> obstacle = obstacle_of(element, place_);
-            if (!obstacle && !adapted_.config.members.empty()) {
-                obstacle = group_obstacle_of(element, adapted_.config);
+        for (Element& element : std::exchange(adapted_.config.plan, {})) {
+            LiveFit fit{element, adapted_.config, gap_of(element, adapted_.config, place_)};
+            if (!fit.impossible && element.kind->fit != nullptr) {
+                element.kind->fit(fit);
             }
-            if (obstacle) {
-                meet(*obstacle);
+            std::string const name = fmt::format("fault \"{}\"", element.id);
+            if (fit.impossible) {
+                meet({fit.impossible->word,
+                      fmt::format("{} ({}): {}", name, element.kind->name, fit.impossible->text)});
+                adapted_.lacks_faults = true;
+                continue;
             }
-            return obstacle.has_value();
-        });
-        adapted_.lacks_faults = erased > 0 && adapted_.obstacles.empty();
-        for (Element& element : plan) {
-            take_element(element);
+            if (fit.weaker) {
+                meet({fit.weaker->word, name + ": " + fit.weaker->text});
+            }
+            if (!fit.note.empty()) {
+                note(name + fit.note);
+            }
+            if (element.trigger.kind == Trigger::Kind::arm &&
+                element.trigger.on != ArmOn::recovery && element.trigger.on != ArmOn::shutdown) {
+                note(name +
+                     " waits for a request that is not answered yet: nothing outside shows what "
+                     "the disk does");
+            }
+            adapted_.config.plan.push_back(std::move(element));
         }
+        adapted_.lacks_faults = adapted_.lacks_faults && adapted_.obstacles.empty();
     }
     void take_steps() {
         for (const StepConfig& step : adapted_.config.steps) {
@@ -285,50 +248,6 @@ private:
             note("left out: " + obstacle.text);
         } else {
             adapted_.obstacles.push_back(obstacle);
-        }
-    }
-    void take_element(Element& element) {
-        if (crashes(element)) {
-            if (loses_power(element.crash)) {
-                meet({"power_loss", fmt::format("fault \"{}\": no machine loses power on request; "
-                                                "without it, the crash is a kill -9",
-                                                element.id)});
-            } else if (element.crash == CrashKind::mixed) {
-                note(fmt::format("fault \"{}\": the crash of kind mixed is a kill -9", element.id));
-            }
-            element.crash = CrashKind::process;
-            element.retract = false;
-        }
-        if (element.kind == FaultKind::suspend && !element.counts_suspend) {
-            meet({"stopped_clock",
-                  fmt::format("fault \"{}\": the clock of a stopped process runs on; without it, "
-                              "the process is stopped and its clock is not",
-                              element.id)});
-            element.counts_suspend = true;
-        }
-        if (element.trigger.kind == Trigger::Kind::arm && element.trigger.on != ArmOn::recovery &&
-            element.trigger.on != ArmOn::shutdown) {
-            note(
-                fmt::format("fault \"{}\" waits for a request that is not answered yet: nothing "
-                            "outside shows what the disk does",
-                            element.id));
-        }
-        if (element.kind == FaultKind::group_admin) {
-            broker::Random random{adapted_.config.seed, element.id, 0};
-            while (!LiveGroups::can(element.group_action)) {
-                element.group_action = static_cast<GroupAction>(
-                    random.below(static_cast<std::uint64_t>(GroupAction::wrong_join)));
-            }
-        }
-        if (element.asks_early) {
-            note(
-                fmt::format("fault \"{}\" asks as soon as a broker leads: nothing outside shows "
-                            "what it has committed",
-                            element.id));
-        }
-        if (element.kind == FaultKind::reset && element.point != ResetPoint::any) {
-            note(fmt::format("fault \"{}\": what is in flight decides which side loses something",
-                             element.id));
         }
     }
 

@@ -85,7 +85,7 @@ bool Proxies::is_held(const Flow& flow) {
         links.mark_cut(flow.from, flow.to, 0);
     }
     for (const MessageFault& fault : links.faults()) {
-        if (fault.kind == FaultKind::clog && fault.strikes(ends_of(flow), 0)) {
+        if (fault.kind == LinkEffect::clog && fault.strikes(ends_of(flow), 0)) {
             held = true;
             if (!flow.chunks.empty()) {
                 links.mark_effective(fault.element);
@@ -103,10 +103,10 @@ void Proxies::enqueue(Flow& flow, std::string_view bytes) {
     Time due = between_brokers ? times_.arrival(times_.draw(flow.from, flow.to), ends, 0)
                                : times_.client_arrival(flow.from, flow.to);
     for (MessageFault& fault : links.faults()) {
-        if (fault.kind == FaultKind::clog && fault.strikes(ends, 0)) {
+        if (fault.kind == LinkEffect::clog && fault.strikes(ends, 0)) {
             ++fault.chances;
         }
-        if (fault.kind == FaultKind::bandwidth && fault.strikes(ends, 0) &&
+        if (fault.kind == LinkEffect::bandwidth && fault.strikes(ends, 0) &&
             fault.bytes_per_second > 0) {
             constexpr std::int64_t second = 1'000'000'000;
             auto const size = static_cast<std::int64_t>(bytes.size());
@@ -152,7 +152,7 @@ void Proxies::accept_at(const Listener& listener) {
     }
     Links& links = setting_.network.links();
     for (MessageFault& fault : links.faults()) {
-        if (!listener.from && fault.kind == FaultKind::refuse &&
+        if (!listener.from && fault.kind == LinkEffect::refuse &&
             fault.strikes(broker_bit(listener.broker), 0)) {
             ++fault.chances;
             links.mark_effective(fault.element);

@@ -41,7 +41,14 @@ struct Stretcher {
 void stretch(RunConfig& config, double factor) {
     Stretcher const multiply{factor};
     for (Element& element : config.plan) {
-        multiply.all(element.trigger, element.lasts, element.grace, element.by);
+        multiply.all(element.trigger, element.lasts);
+        for (const ArgumentRow& row : element.kind->args) {
+            if (row.type == ValueType::duration) {
+                Duration time{element.number(row)};
+                multiply(time);
+                element.set(row.key, time.nanoseconds());
+            }
+        }
     }
     for (StepConfig& step : config.steps) {
         multiply.all(step.trigger, step.interval);

@@ -1,7 +1,7 @@
 // A table of patches' `needs` tags: what each demands of a scenario, and the JSON that provides it.
 #include "sim/mutants/needs.h"
 
-#include "faults/kinds.h"
+#include "faults/fault_type.h"
 
 #include <nlohmann/json.hpp>
 
@@ -99,8 +99,7 @@ bool has_kind(const FaultSpec& faults, FaultKind kind) {
 }
 
 bool has_kinds(const FaultSpec& faults, std::string_view kinds) {
-    for (std::size_t i = 0; i < fault_kind_count; ++i) {
-        auto const kind = static_cast<FaultKind>(i);
+    for (FaultKind const kind : fault_kinds()) {
         if (has_word(kinds, name_of(kind)) && !has_kind(faults, kind)) {
             return false;
         }

@@ -10,16 +10,6 @@
 namespace brokersim {
 namespace {
 
-/// Whether this fault may change the voters of a partition, or their disks.
-bool changes_voters(FaultKind kind) {
-    constexpr std::array kinds = {FaultKind::add_voter,         FaultKind::remove_voter,
-                                  FaultKind::add_learner,       FaultKind::promote,
-                                  FaultKind::replace_voter,     FaultKind::joint_change,
-                                  FaultKind::replace,           FaultKind::wipe,
-                                  FaultKind::force_reconfigure, FaultKind::force_leader};
-    return std::find(kinds.begin(), kinds.end(), kind) != kinds.end();
-}
-
 /// The committed entries of a deleted partition had their copies until then.
 bool has_copy(const PartitionModel& model, const InfoLog& log, LogIndex index,
               const broker::Member& voter) {
@@ -46,8 +36,9 @@ bool has_copy(const PartitionModel& model, const InfoLog& log, LogIndex index,
 
 NodeRecords::NodeRecords(const RunConfig& config, const Model& model, Recorder& recorder)
     : model_{model}, recorder_{recorder} {
-    if (std::any_of(config.plan.begin(), config.plan.end(),
-                    [](const Element& element) { return changes_voters(element.kind); })) {
+    if (std::any_of(config.plan.begin(), config.plan.end(), [](const Element& element) {
+            return element.kind->has(Trait::changes_voters);
+        })) {
         return;
     }
     std::size_t least = SIZE_MAX;

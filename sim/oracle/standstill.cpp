@@ -1,8 +1,8 @@
 // Finds and names the damage that leaves a partition without a quorum.
 #include "sim/oracle/standstill.h"
 
-#include "faults/kinds.h"
-#include "sim/faults/fault_engine.h"
+#include "faults/engine/fault_engine.h"
+#include "faults/fault_type.h"
 
 #include <algorithm>
 
@@ -16,9 +16,9 @@ std::string Standstill::damage_of(const Host& host) const {
         }
         FaultKind const kind = state.element.kind;
         // A forced reconfiguration replaces the disks of the voters that it leaves out.
-        if ((kind == FaultKind::force_reconfigure && host.disks > 1) ||
+        if ((kind->name == "force_reconfigure" && host.disks > 1) ||
             (std::ranges::contains(state.hosts, host.index()) &&
-             (is_damage(kind) || is_disk_error(kind)))) {
+             (kind->has(Trait::damage) || kind->has(Trait::disk_error)))) {
             names.append(names.empty() ? "" : " ").append(state.element.id);
         }
     }

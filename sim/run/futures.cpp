@@ -73,7 +73,8 @@ private:
         Duration const now = Duration{point.time_ns} - begins_;
         std::vector<Element> plan = past_.plan;
         for (Element& element : draw_other_faults(scenario_, seed_, drawn)) {
-            if (element.trigger.earliest() - element.age > now && !changes_past(element.kind)) {
+            if (element.trigger.earliest() - element[arg::age] > now &&
+                !changes_past(element.kind)) {
                 element.id = "later-" + element.id;
                 plan.push_back(std::move(element));
             }
@@ -84,7 +85,7 @@ private:
     /// Whether adding this kind of fault would change the past: brokers are told at their start
     /// whether the plan may make a sync lie.
     [[nodiscard]] bool changes_past(FaultKind kind) const {
-        return (kind == FaultKind::lost_fsync || kind == FaultKind::sync_error) &&
+        return kind->has(Trait::false_syncs) &&
                std::ranges::find(past_.plan, kind, &Element::kind) == past_.plan.end();
     }
 

@@ -3,9 +3,9 @@
 
 #include "broker_core/protocol/frame.h"
 #include "broker_core/protocol/produce.h"
-#include "faults/kinds.h"
+#include "faults/engine/fault_engine.h"
+#include "faults/fault_type.h"
 #include "sim/clients/request_parts.h"
-#include "sim/faults/fault_engine.h"
 
 #include <algorithm>
 #include <tuple>
@@ -71,8 +71,8 @@ void LogRecorder::on_fault(std::uint32_t number, const ElementState& element, bo
         reports::Fault& added = tables.faults.emplace_back();
         added.id = element.element.id;
         added.kind = fault_text(element.element);
-        added.meaning = meaning_of(element.element.kind);
-        added.group = group_of(element.element.kind);
+        added.meaning = element.element.kind->text;
+        added.group = element.element.kind->group;
         for (std::uint32_t const host : element.hosts) {
             added.nodes.push_back(host + 1);
         }

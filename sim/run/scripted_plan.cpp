@@ -16,8 +16,7 @@ namespace {
 Element as_scripted(Element element) {
     // A random pause, stall or slow disk waits for a write if the machine is idle. The scripted
     // fault needs an explicit `arm` trigger to do so.
-    bool const waits = element.kind == FaultKind::pause || element.kind == FaultKind::disk_stall ||
-                       element.kind == FaultKind::slow_disk;
+    bool const waits = element.kind->waits == Waits::always;
     if (!element.scripted && waits && element.trigger.kind == Trigger::Kind::at) {
         element.trigger.kind = Trigger::Kind::arm;
         element.trigger.on = ArmOn::write;

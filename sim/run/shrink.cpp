@@ -1,7 +1,7 @@
 // The reductions, and their order from coarse to fine.
 #include "sim/run/shrink.h"
 
-#include "faults/kinds.h"
+#include "faults/fault_type.h"
 #include "reports/diagnosis/diagnosis.h"
 #include "scenarios/src/format/layout.h"
 #include "scenarios/src/format/run_config.h"
@@ -248,8 +248,8 @@ void place_faults(Candidates& candidates) {
         ScriptElement& element = timed.faults.script[i];
         std::optional<Target> const broker = broker_named(line->target);
         bool const needs_event = element.target.kind == TargetKind::source;
-        bool const has_role = element.target.kind != TargetKind::node &&
-                              rules_of(element.kind).target == TargetUse::brokers;
+        bool const has_role =
+            element.target.kind != TargetKind::node && element.kind->target == TargetUse::brokers;
         if (element.trigger.kind != Trigger::Kind::at && (broker || !needs_event)) {
             element.trigger = Trigger{.at = Duration{line->fired_at.nanoseconds() - began}};
             if (needs_event) {

@@ -113,7 +113,7 @@ std::string why_idle(const ElementState& state) {
     if (!state.spared.empty()) {
         return "its syncs lied, but the limits forbade the loss: " + state.spared;
     }
-    if (group_of(state.element.kind) == "administration") {
+    if (state.element.kind->group == "administration") {
         return "a broker accepted the request, and it did not complete";
     }
     return state.had_chance ? "it fired, and the run was the same as without it"

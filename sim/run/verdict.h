@@ -3,8 +3,8 @@
 // Simulated and live runs fill a RunResult with these functions, in this order.
 #pragma once
 
+#include "faults/engine/fault_engine.h"
 #include "reports/history.h"
-#include "sim/faults/fault_engine.h"
 #include "sim/run.h"
 #include "sim/world/outcome.h"
 

@@ -14,6 +14,7 @@
 #include <cstdint>
 #include <expected>
 #include <functional>
+#include <map>
 #include <memory>
 #include <stdexcept>
 #include <string>
@@ -260,6 +261,22 @@ struct Setting {
     std::string words = {};  // for Type::word: separated by blanks
 };
 
+/// The values of a fault's arguments, by name. A word is its index, and a duration has nanoseconds.
+using Arguments = std::map<std::string, std::int64_t, std::less<>>;
+
+/// A kind of fault that only your system has, such as a forced compaction. Scenarios call it
+/// SYSTEM.NAME, and aim it at nodes like a crash. Each function runs as a step of the process.
+struct Fault {
+    std::string name;
+    std::string text;                     // what it does, for reports
+    std::vector<Setting> arguments = {};  // its "args"; a swarm draws each from `low` to `high`
+    /// Returns whether it has changed anything. A scripted fault that has not makes its run void.
+    std::function<bool(Process&, const Arguments&)> begin;
+    /// If set, the fault accepts "for", and this undoes it, unless the process has crashed since.
+    std::function<void(Process&)> end = {};
+    std::uint32_t swarm_percent = 30;  // the share of a swarm's seeds that have this kind
+};
+
 struct Description {
     std::string name;  // scenarios choose the system by it: [a-z0-9-]
     /// Makes a process, at first and after each crash. It may block, to recover from its disk.
@@ -276,6 +293,7 @@ struct Description {
     std::vector<std::string> probes = {};  // a scenario calls them SYSTEM.NAME
     /// Describes a datagram for the event log; may be empty.
     std::function<std::string(std::string_view message)> describe = {};
+    std::vector<Fault> faults = {};
 };
 
 }  // namespace brokersim::sys

@@ -1,7 +1,7 @@
 // Collects the events that triggers wait for, and forwards events to faults and the workload.
 #include "sim/world/announcements.h"
 
-#include "sim/faults/fault_engine.h"
+#include "faults/engine/fault_engine.h"
 #include "sim/kernel/workload.h"
 
 #include <algorithm>

@@ -2,7 +2,7 @@
 #include "sim/world/client_set.h"
 
 #include "broker_core/broker/fate.h"
-#include "sim/faults/fault_engine.h"
+#include "faults/engine/fault_engine.h"
 #include "sim/world/announcements.h"
 
 #include <algorithm>

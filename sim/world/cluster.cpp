@@ -1,11 +1,18 @@
 // Builds the hosts, and finds their roles in a partition and the work that they have in flight.
 #include "sim/world/cluster.h"
 
-#include "sim/broker_faults/broker_faults.h"
+#include "faults/engine/reach.h"
 
 #include <algorithm>
 
 namespace brokersim {
+namespace {
+
+ReplicaSet membership_of(const broker::raft::Configuration& members) {
+    return {members.voters, members.outgoing, members.learners};
+}
+
+}  // namespace
 
 namespace {
 

@@ -1,7 +1,7 @@
 // Cluster: builds the hosts of a run, and answers the questions of faults about them.
 #pragma once
 
-#include "sim/faults/cluster_view.h"
+#include "faults/engine/reach.h"
 #include "sim/oracle/oracle.h"
 
 #include <array>

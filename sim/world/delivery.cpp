@@ -2,9 +2,9 @@
 #include "sim/world/delivery.h"
 
 #include "broker_core/broker/notice.h"
+#include "faults/engine/fault_engine.h"
 #include "sim/clients/request_parts.h"
 #include "sim/devices/operation_text.h"
-#include "sim/faults/fault_engine.h"
 #include "sim/kernel/machines.h"
 #include "sim/observer.h"
 #include "sim/world/announcements.h"

@@ -4,7 +4,7 @@
 
 #include "broker_core/base/check.h"
 #include "broker_core/base/hash.h"
-#include "sim/faults/fault_engine.h"
+#include "faults/engine/fault_engine.h"
 #include "sim/world/cluster.h"
 #include "sim/world/processes.h"
 #include "sim/world/topic_lives.h"
@@ -36,8 +36,8 @@ Disks::Disks(const Setting& setting, Oracle& oracle, Cluster& cluster, const Top
       lives_{lives},
       processes_{processes},
       faults_{faults},
-      plans_lost_fsync_{plans(setting.config, FaultKind::lost_fsync)},
-      plans_sync_error_{plans(setting.config, FaultKind::sync_error)} {}
+      plans_lost_fsync_{plans(setting.config, fault_kind("lost_fsync"))},
+      plans_sync_error_{plans(setting.config, fault_kind("sync_error"))} {}
 
 VirtualDisk& Disks::disk(std::uint32_t host) {
     return *cluster_[host].disk;

@@ -2,8 +2,8 @@
 // losses are legal afterwards.
 #pragma once
 
+#include "faults/engine/reach.h"
 #include "sim/clients/setting.h"
-#include "sim/faults/disk_control.h"
 #include "sim/oracle/oracle.h"
 
 #include <cstdint>
@@ -41,7 +41,12 @@ public:
 
     // DiskControl
     [[nodiscard]] VirtualDisk& disk(std::uint32_t host) override;
-    [[nodiscard]] const DiskTruth& truth() const override { return oracle_.truth(); }
+    [[nodiscard]] std::vector<Spot> spots(std::uint32_t host, std::uint32_t partition,
+                                          DamageAt where) const override;
+    [[nodiscard]] std::vector<Spot> frames(std::uint32_t host,
+                                           std::uint32_t partition) const override;
+    [[nodiscard]] Stored stored(std::uint32_t host, std::uint32_t partition) const override;
+    [[nodiscard]] const DiskTruth& truth() const { return oracle_.truth(); }
     [[nodiscard]] broker::Durability durability() const override {
         return setting_.config.tuning.wal.durability;
     }

@@ -1,9 +1,9 @@
 // Drills: copies the disks of the run for a drill, and reports what the drill finds.
 #pragma once
 
+#include "faults/engine/reach.h"
 #include "sim/clients/setting.h"
 #include "sim/drills/drill.h"
-#include "sim/faults/drill_control.h"
 #include "sim/oracle/oracle.h"
 
 namespace brokersim {

@@ -1,7 +1,7 @@
 // The wiring of a run.
 #include "sim/world/parts.h"
 
-#include "sim/broker_faults/broker_faults.h"
+#include "faults/engine/reach.h"
 
 namespace brokersim {
 
@@ -20,7 +20,7 @@ Parts::Parts(const Setting& setting, const Checks& enabled, EventHandler& handle
              setting.config.limits,
              setting.config.seed,
              FaultReach{cluster, processes, machines, disks, lives, clients, setting.network,
-                        setting.scheduler, &make_fault, &disks, &drills, &lives, clients.members()},
+                        setting.scheduler, &disks, &drills, &lives, clients.members()},
              setting.trace,
              [this](std::string_view event, std::uint32_t host, std::string_view fault) {
                  announcements.tell(event, host, 1, fault);

@@ -1,7 +1,7 @@
 // Parts: owns the components of a run, and wires them together.
 #pragma once
 
-#include "sim/faults/fault_engine.h"
+#include "faults/engine/fault_engine.h"
 #include "sim/kernel/machines.h"
 #include "sim/kernel/workload.h"
 #include "sim/oracle/oracle.h"

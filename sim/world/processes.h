@@ -1,8 +1,8 @@
 // Processes: starts, stops and crashes broker processes, and applies memory and address faults.
 #pragma once
 
+#include "faults/engine/reach.h"
 #include "sim/clients/setting.h"
-#include "sim/faults/process_control.h"
 #include "sim/oracle/oracle.h"
 #include "sim/world/disks.h"
 

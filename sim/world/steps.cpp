@@ -3,8 +3,8 @@
 
 #include "broker_core/base/check.h"
 #include "broker_core/base/hash.h"
+#include "faults/engine/fault_engine.h"
 #include "sim/engine/check_tripped.h"
-#include "sim/faults/fault_engine.h"
 #include "sim/kernel/machines.h"
 #include "sim/observer.h"
 #include "sim/world/announcements.h"

@@ -2,8 +2,7 @@
 // tells the oracle, the clients and the history when a partition begins and ends (PartitionLife).
 #pragma once
 
-#include "sim/faults/admin_control.h"
-#include "sim/faults/topic_control.h"
+#include "faults/engine/reach.h"
 #include "sim/oracle/oracle.h"
 
 #include <cstdint>

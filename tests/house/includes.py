@@ -44,20 +44,18 @@ SCENARIOS = {
     "doc": {"syntax", "format"},
 }
 
-KERNEL = {"engine", "devices", "rules", "faults", "kernel"}
+KERNEL = {"engine", "devices", "rules", "kernel"}
 RUNNER = {"process", "planted", "selection", "findings", "runner"}
 # The simulator, from the bottom up: which of its rooms a room may include from.
 ROOMS = {
     "engine": set(),
     "devices": {"engine"},
     "rules": {"engine"},
-    "faults": {"engine", "devices"},
-    "kernel": {"engine", "devices", "rules", "faults"},
+    "kernel": {"engine", "devices", "rules"},
     "clients": KERNEL,
     "oracle": KERNEL | {"clients"},
     "drills": {"engine", "devices"},
-    "broker_faults": {"engine", "devices", "rules", "faults", "oracle"},
-    "world": KERNEL | {"clients", "oracle", "drills", "broker_faults"},
+    "world": KERNEL | {"clients", "oracle", "drills"},
     "run": KERNEL | {"clients", "oracle", "world"},
     "enumerate": {"engine", "devices", "clients", "world", "run"},
     "process": {"engine"},
@@ -70,7 +68,7 @@ ROOMS = {
     "search": {"engine", "rules", "run", "coverage"} | RUNNER,
     "campaign": {"run", "coverage", "search"} | RUNNER,
     "mutants": {"run", "coverage", "search"} | RUNNER,
-    "live": KERNEL | {"clients", "oracle", "broker_faults", "world", "run"} | RUNNER,
+    "live": KERNEL | {"clients", "oracle", "world", "run"} | RUNNER,
     "command": {"engine", "run", "enumerate", "coverage", "locate", "campaign", "mutants",
                 "search", "live"} | RUNNER,
 }
@@ -87,11 +85,16 @@ allow("reports/", REPORTS, {"files", "broker_core/base"})
 allow("scenarios/src/", SCENARIOS, {"faults", "files", "sim/systems", "broker_core/base"})
 ALLOWED["scenarios/src/doc"].add("reports/terms")
 ALLOWED["scenarios/src/format"].add("reports/terms")
+# Faults serve any system, so they reach the broker only through the interfaces of their engine.
+ALLOWED["faults/engine"] = {"broker_core/base", CONTRACT, "faults", "scenarios/src/format",
+                            "sim/engine", "sim/devices"}
 allow("sim/", ROOMS, set(ALLOWED) - {"broker_core/posix", "sim/systems/broker"})
 # The kernel must serve any system, so it knows nothing of Raft, the WAL or Kafka.
 allow("sim/", {room: ROOMS[room] for room in KERNEL},
-      {"broker_core/base", CONTRACT, "faults", "sim/systems", "scenarios/src/format",
-       "reports/terms", "reports/history", "reports/diagnosis"})
+      {"broker_core/base", CONTRACT, "faults", "faults/engine", "sim/systems",
+       "scenarios/src/format", "reports/terms", "reports/history", "reports/diagnosis"})
+ALLOWED["faults/kinds"] = ALLOWED["faults/engine"] | {"faults/engine", "scenarios/src/check",
+                                                      "scenarios/src/draw", "sim/systems"}
 ALLOWED["sim/command"].add("sim/systems/broker")
 ALLOWED["sim/live"].add("broker_core/posix")  # it starts and watches real processes
 
@@ -114,7 +117,9 @@ PUBLIC = {
 # The simulated disk shares its reserve of space with the real one, which needs only the contract.
 # The oracle fills in parts of the result of a run, which are plain data too.
 # The public header of the temporary file also declares the function that takes it.
-ALLOWED_FILES = {("sim/process", "sim/run/run.h"),
+# The arguments of a fault are keys of a scenario.
+ALLOWED_FILES = {("faults", "scenarios/src/format/keys.h"),
+                 ("sim/process", "sim/run/run.h"),
                  ("sim/oracle", "sim/world.h"),
                  ("scenarios/src/format", "broker_core/broker/topics.h"),
                  ("sim/devices", "broker_core/server/space_reserve.h")}
@@ -124,7 +129,7 @@ def folder_of(path):
     if path in PUBLIC:
         return PUBLIC[path]
     parts = path.split("/")
-    depth = {"broker_core": 2, "reports": 2, "scenarios": 3, "sim": 2}.get(parts[0], 1)
+    depth = {"broker_core": 2, "faults": 2, "reports": 2, "scenarios": 3, "sim": 2}.get(parts[0], 1)
     depth = 3 if path.startswith("sim/systems/broker/") else depth
     return "/".join(parts[:-1][:depth])
 

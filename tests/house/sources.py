@@ -18,6 +18,7 @@ AROUND_RUNS = re.compile(
     r"sim/(process|planted|harness|selection|findings|runner|coverage|locate|search)/|"
     r"sim/(campaign|mutants|live|command)/|"
     r"sim/systems/(?!broker/)|"  # std::chrono is their unit; runs check their determinism
+    r"faults/kinds/kinds\.cpp$|"  # locks the list of kinds, to which a system may add
     r"sim/kernel/fiber\.(h|cpp)$|"  # limits the processor time of a step
     r"scenarios/src/\w+/(extends|library|parser|systems)\.(h|cpp)$")  # load and store files
 BANNED_HEADERS = {

@@ -1,4 +1,5 @@
 // Help for authors: origins, docs, templates, children of a matrix, warnings.
+#include "faults/fault_type.h"
 #include "scenarios/src/doc/doc.h"
 #include "scenarios/src/format/catalogue.h"
 #include "scenarios/src/format/keys.h"
@@ -233,8 +234,8 @@ TEST_CASE("doc: every key, knob, kind, property, code and row is explained", "[s
     for (const KnobRow& knob : knob_table()) {
         words.emplace_back(knob.key.key);
     }
-    for (std::string_view const kind : fault_kind_names) {
-        words.emplace_back(kind);
+    for (FaultKind const kind : fault_kinds()) {
+        words.emplace_back(kind->name);
     }
     for (const PropertyRow& row : property_table()) {
         words.emplace_back(row.name);

@@ -157,7 +157,7 @@ TEST_CASE("draw: a swarm can have few kinds, at a higher pace, and aimed", "[sce
             for (const Element& element : run.plan) {
                 const Trigger& trigger = element.trigger;
                 kinds.insert(element.kind);
-                counts.crashes += element.kind == FaultKind::crash ? 1U : 0U;
+                counts.crashes += element.kind->name == "crash" ? 1U : 0U;
                 counts.aimed += trigger.event == rare_probe_event ? 1U : 0U;
                 CHECK(trigger.not_after.value_or(trigger.at) + trigger.after < run.virtual_time);
             }
@@ -363,7 +363,7 @@ TEST_CASE("draw: times and arguments of scripted faults and steps are drawn with
         CHECK((lasts == 1'000'000'000 || lasts == 3'000'000'000));
         std::int64_t const after = run.plan[1].trigger.after.nanoseconds();
         CHECK((after >= 1'000'000 && after <= 5'000'000));
-        std::int64_t const by = run.plan[1].by.nanoseconds();
+        std::int64_t const by = run.plan[1][arg::by].nanoseconds();
         CHECK((by >= 1'000'000 && by <= 9'000'000));
         std::int64_t const step = run.steps[0].trigger.after.nanoseconds();
         CHECK((step >= 1'000'000 && step <= 9'000'000));

@@ -1,5 +1,5 @@
 // Consumer groups: how members are drawn, and which faults a swarm draws for them.
-#include "faults/kinds.h"
+#include "faults/kinds/consumers.h"
 #include "scenarios/src/format/run_config.h"
 #include "scenarios/writer.h"
 #include "tests/scenarios/document.h"
@@ -74,7 +74,7 @@ TEST_CASE("groups: the offsets topic precedes created topics", "[scenarios]") {
     CHECK(offsets.min_insync_replicas == 2);
     CHECK(offsets.first_offset == broker::Offset{});
     CHECK(offsets.retention_bytes == 0);
-    CHECK(run.plan.front().topic_index == 3);
+    CHECK(run.plan.front()[arg::topic] == 3);
 }
 
 TEST_CASE("groups: a run without members draws the faults of a scenario without a group",
@@ -102,14 +102,14 @@ TEST_CASE("groups: a swarm draws every fault of groups, and spares the offsets",
     for (std::uint64_t seed = 1; seed <= 50; ++seed) {
         RunConfig const run = draw_run(scenario, seed);
         for (const Element& element : run.plan) {
-            if (group_of(element.kind) == "consumer") {
+            if (element.kind->group == "consumer") {
                 kinds.insert(element.kind);
-                phases.insert(element.phase);
-                parts.insert(element.part);
+                phases.insert(element[arg::phase]);
+                parts.insert(element[arg::part]);
             } else if (element.target.kind == TargetKind::coordinator) {
                 on_coordinators.insert(element.kind);
-            } else if (element.kind == FaultKind::delete_records) {
-                CHECK(element.partition != run.offsets_partition);
+            } else if (element.kind->name == "delete_records") {
+                CHECK(named_partition(element) != run.offsets_partition);
             }
         }
     }
@@ -117,7 +117,8 @@ TEST_CASE("groups: a swarm draws every fault of groups, and spares the offsets",
     CHECK(kinds.size() == 5);
     CHECK(phases.size() == 5);
     CHECK(parts.size() == 3);
-    CHECK(on_coordinators == std::set{FaultKind::crash, FaultKind::shutdown, FaultKind::pause});
+    CHECK(on_coordinators ==
+          std::set{fault_kind("crash"), fault_kind("shutdown"), fault_kind("pause")});
 }
 
 TEST_CASE("groups: a drawn plan is valid as a script, and reads back unchanged", "[scenarios]") {

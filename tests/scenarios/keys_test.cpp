@@ -1,7 +1,7 @@
 // The rows of the key table agree with the fields that they are bound to.
 #include "scenarios/src/format/keys.h"
 
-#include "faults/kinds.h"
+#include "faults/fault_type.h"
 #include "scenarios/src/format/run_config.h"
 #include "scenarios/src/format/scalar.h"
 #include "scenarios/writer.h"
@@ -59,23 +59,20 @@ TEST_CASE("keys: the documented default is the value of an absent key", "[scenar
 }
 
 TEST_CASE("keys: the documented default is the value of an absent argument", "[scenarios]") {
-    for (const KindRules& rules : kind_rules()) {
-        for (const KeyRow* row : keys_of("args")) {
-            if (rules.placement == Placement::never || row->fallback.empty() ||
-                !has_word(rules.args, row->key)) {
+    for (FaultKind const kind : fault_kinds()) {
+        for (const KeyRow& row : kind->args) {
+            if (kind->placement == Placement::never || row.fallback.empty()) {
                 continue;
             }
             auto const arguments = [&](const std::string& members) {
-                std::string const fault = fmt::format(R"("{}": {{"enabled": 0, "args": {{{}}}}})",
-                                                      name_of(rules.kind), members);
+                std::string const fault =
+                    fmt::format(R"("{}": {{"enabled": 0, "args": {{{}}}}})", kind->name, members);
                 Scenario const scenario =
                     good(R"("faults": {"swarm": true, "random": {)" + fault + "}}");
-                Element element = scenario.faults.random.at(0).arguments;
-                element.kind = rules.kind;
-                return write_element(element);
+                return write_element(scenario.faults.random.at(0));
             };
-            INFO(name_of(rules.kind) << " " << row->key);
-            CHECK(arguments(fmt::format(R"("{}": {})", row->key, default_json(*row))) ==
+            INFO(kind->name << " " << row.key);
+            CHECK(arguments(fmt::format(R"("{}": {})", row.key, default_json(row))) ==
                   arguments(""));
         }
     }

@@ -21,7 +21,7 @@ constexpr Duration one_second{1'000'000'000};
 std::set<std::string> faults_before(const RunConfig& run, Duration end) {
     std::set<std::string> faults;
     for (const Element& element : run.plan) {
-        if (element.trigger.earliest() <= end && element.kind != FaultKind::create_topic) {
+        if (element.trigger.earliest() <= end && element.kind->name != "create_topic") {
             faults.insert(write_element(element));
         }
     }

@@ -60,16 +60,12 @@ brokersim_test(test_words SIM_HEADERS
 target_compile_definitions(test_words PRIVATE
     BROKERSIM_LIBRARY_DIR="scenarios/library")
 
-# Positive controls. The linker uses an idle injector in place of the real ones, see
-# controls/idle_injector.h.
+# Positive controls: an injector that does nothing must make its run void.
 brokersim_test(test_controls SIM_HEADERS
-    SOURCES controls/effect_controls_test.cpp controls/idle_injector.cpp
+    SOURCES controls/effect_controls_test.cpp
             controls/injector_controls_test.cpp
             ${PROJECT_SOURCE_DIR}/sim/command/planted.cpp
     LINK tested_sim)
-target_include_directories(test_controls PRIVATE controls)
-target_link_options(test_controls PRIVATE
-    -Wl,--wrap=_ZN9brokersim10make_faultENS_9FaultKindE)
 target_compile_definitions(test_controls PRIVATE
     BROKERSIM_LIBRARY_DIR="scenarios/library")
 

@@ -14,9 +14,7 @@ void check_meaning(Findings& findings, const JsonValue& root, const Scenario& sc
     check_consumer_groups(m);
     check_tuning(m);
     check_ids(m);
-    check_script(m);
-    check_random(m);
-    check_limits(m);
+    check_faults(m);
     check_effects(m);
     check_expect(m);
     check_proof(m);

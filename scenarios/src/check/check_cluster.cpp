@@ -1,4 +1,5 @@
 // Checks topics, clients, disks and knobs for contradictions over all values that can be drawn.
+#include "broker_core/base/tuning.h"
 #include "faults/disk_profile.h"
 #include "scenarios/src/check/meaning.h"
 #include "scenarios/src/format/scalar.h"

@@ -19,9 +19,8 @@ namespace {
 
 /// Whether any topic can delete records.
 bool may_delete_records(const Scenario& scenario) {
-    const FaultSpec& faults = scenario.faults;
-    auto const deletes = [](FaultKind kind) { return kind == FaultKind::delete_records; };
-    return faults.swarm || scenario.tuning.swarm ||
+    return may_happen(scenario, [](FaultKind kind) { return kind->has(Trait::deletes_records); }) ||
+           scenario.tuning.swarm ||
            std::any_of(scenario.cluster.topics.begin(), scenario.cluster.topics.end(),
                        [](const TopicSpec& topic) {
                            return topic.retention_bytes.largest() > 0 ||
@@ -32,11 +31,7 @@ bool may_delete_records(const Scenario& scenario) {
                            return (knob.name == "partition.retention_bytes" ||
                                    knob.name == "partition.retention_time") &&
                                   knob.value.largest() > 0;
-                       }) ||
-           std::any_of(faults.script.begin(), faults.script.end(),
-                       [&](const Element& element) { return deletes(element.kind); }) ||
-           std::any_of(faults.random.begin(), faults.random.end(),
-                       [&](const RandomFault& fault) { return deletes(fault.kind); });
+                       });
 }
 
 /// Returns the property that a common synonym stands for, such as no_duplicates for "exactly_once".

@@ -1,6 +1,6 @@
 // Checks scripts, random faults and limits: unknown ids, missing brokers, faults that come too late
 // or wait for each other.
-#include "faults/kinds.h"
+#include "faults/fault_type.h"
 #include "files/suggest.h"
 #include "scenarios/src/check/meaning.h"
 #include "scenarios/src/format/scalar.h"
@@ -32,19 +32,6 @@ const Element* fault(Meaning& m, std::string_view id) {
         }
     }
     return nullptr;
-}
-
-void check_fault_id(Meaning& m, const std::string& id, const std::string& at) {
-    if (fault(m, id) != nullptr) {
-        return;
-    }
-    std::vector<Candidate> candidates;
-    for (const Element& element : m.scenario.faults.script) {
-        candidates.push_back({element.id});
-    }
-    std::optional<std::string> const near = nearest(id, candidates);
-    m.error(at, "SCN223", fmt::format("no fault has the id {}", json_quoted(id)),
-            near ? fmt::format("did you mean \"{}\"?", *near) : "");
 }
 
 /// Whether the events that a fault waits for happen on a broker; the target `source` needs one.
@@ -134,7 +121,89 @@ void check_groups(Meaning& m, const Element& element, const std::string& at) {
     }
 }
 
+void check_scripted(Meaning& m, const ScriptElement& element, const std::string& at) {
+    check_trigger(m, element.trigger, element.drawn, at);
+    bool const waits = element.trigger.kind == Trigger::Kind::when;
+    if (m.good({at + "/when"})) {
+        check_target(m, element.target, at + "/target",
+                     waits ? source_of({&element.trigger.event, 1}) : HasSource::no);
+    }
+    if (element.kind->has(Trait::topology) && m.good({at + "/topology"})) {
+        check_groups(m, element, at + "/topology");
+        check_shape(m, element.shape, at + "/topology");
+    }
+    if (m.good({at})) {
+        check_waits(m, element, at);
+    }
+}
+
+void check_random(Meaning& m, const RandomFault& random, const std::string& at) {
+    for (std::size_t i = 0; i < random.targets.size(); ++i) {
+        std::string const target = at + "/target";
+        check_target(m, random.targets[i],
+                     random.targets.size() > 1 ? pointer_to(target, i) : target,
+                     source_of(random.events));
+    }
+    if (contains(random.events, "step_done")) {
+        m.error(at + "/events", "SCN224", R"(event "step_done" does not belong to a broker)",
+                R"(write the fault in faults.script, with "when")");
+    }
+    for (Shape const shape : random.shapes) {
+        check_shape(m, shape, at + "/topology");
+    }
+}
+
+/// Reports a scripted fault that faults.limits never allows. With may_miss, the scenario accepts
+/// that a fault is refused.
+void check_limits(Meaning& m, const Element& element, const std::string& at) {
+    const FaultLimits& limits = m.scenario.faults.limits;
+    const FaultType& kind = *element.kind;
+    bool const is_strict = limits.budget == Budget::strict;
+    if (kind.has(Trait::beyond_budget) && is_strict && m.good({at, "/faults/limits"})) {
+        m.error(at + "/do", "SCN225",
+                fmt::format("{} always exceeds what a correct broker survives", kind.name),
+                R"(write "limits": {"budget": "beyond"})");
+    }
+    if (element.may_miss || kind.downs != Downs::all ||
+        !m.good({"/cluster/brokers", at, "/faults/limits"})) {
+        return;
+    }
+    std::int64_t const struck =
+        kind.target == TargetUse::none ? m.fewest_brokers() : fewest_matched(m, element.target);
+    bool const strikes_all =
+        element.target.kind == TargetKind::all || (struck > 0 && m.most_brokers() == 1);
+    auto const refuse = [&](const std::string& why) {
+        m.error(at + "/target", "SCN221",
+                fmt::format("{} on \"{}\" {}", kind.name, element.target.text, why));
+    };
+    if (kind.has(Trait::damage) && !kind.has(Trait::spares_media) && strikes_all && is_strict) {
+        m.error(at + "/target", "SCN225",
+                fmt::format("{} on every broker leaves no intact replica", kind.name),
+                R"(write "limits": {"budget": "beyond"}, or leave a quorum alone)");
+    } else if (kind.has(Trait::damage) && limits.max_damaged && struck > *limits.max_damaged) {
+        refuse(
+            fmt::format("damages {} brokers, but max_damaged is {}", struck, *limits.max_damaged));
+    } else if (limits.keep_quorum && struck > (m.fewest_brokers() - 1) / 2) {
+        refuse("takes the quorum down, but keep_quorum is set");
+    } else if (limits.max_down && struck > *limits.max_down) {
+        refuse(fmt::format("takes {} brokers down, but max_down is {}", struck, *limits.max_down));
+    }
+}
+
 }  // namespace
+
+void check_fault_id(Meaning& m, const std::string& id, const std::string& at) {
+    if (fault(m, id) != nullptr) {
+        return;
+    }
+    std::vector<Candidate> candidates;
+    for (const Element& element : m.scenario.faults.script) {
+        candidates.push_back({element.id});
+    }
+    std::optional<std::string> const near = nearest(id, candidates);
+    m.error(at, "SCN223", fmt::format("no fault has the id {}", json_quoted(id)),
+            near ? fmt::format("did you mean \"{}\"?", *near) : "");
+}
 
 void check_target_exists(Meaning& m, const Target& target, const std::string& at) {
     if (target.kind == TargetKind::node && m.good({"/cluster/brokers"}) &&
@@ -169,8 +238,8 @@ void check_trigger(Meaning& m, const Trigger& trigger, const std::vector<DrawnFi
     };
     late(trigger.at, at + "/at");
     for (const DrawnField& field : drawn) {
-        if (field.field == ElementField::at || field.field == ElementField::not_before) {
-            late(Duration{field.value.largest()}, at + "/" + std::string{path_of(field.field)});
+        if (field.path == "at" || field.path == "when/not_before") {
+            late(Duration{field.value.largest()}, at + "/" + field.path);
         }
     }
     if (trigger.kind != Trigger::Kind::when) {
@@ -229,48 +298,6 @@ void check_ids(Meaning& m) {
     }
 }
 
-void check_script(Meaning& m) {
-    for (std::size_t i = 0; i < m.scenario.faults.script.size(); ++i) {
-        const ScriptElement& element = m.scenario.faults.script[i];
-        std::string const at = pointer_to("/faults/script", i);
-        check_trigger(m, element.trigger, element.drawn, at);
-        bool const waits = element.trigger.kind == Trigger::Kind::when;
-        if (m.good({at + "/when"})) {
-            check_target(m, element.target, at + "/target",
-                         waits ? source_of({&element.trigger.event, 1}) : HasSource::no);
-        }
-        if (!element.heals.empty()) {
-            check_fault_id(m, element.heals, at + "/args/fault");
-        }
-        if (rules_of(element.kind).topology && m.good({at + "/topology"})) {
-            check_groups(m, element, at + "/topology");
-            check_shape(m, element.shape, at + "/topology");
-        }
-        if (m.good({at})) {
-            check_waits(m, element, at);
-        }
-    }
-}
-
-void check_random(Meaning& m) {
-    for (const RandomFault& fault : m.scenario.faults.random) {
-        std::string const at = pointer_to("/faults/random", name_of(fault.kind));
-        for (std::size_t i = 0; i < fault.targets.size(); ++i) {
-            std::string const target = at + "/target";
-            bool const listed = fault.targets.size() > 1;
-            check_target(m, fault.targets[i], listed ? pointer_to(target, i) : target,
-                         source_of(fault.events));
-        }
-        if (contains(fault.events, "step_done")) {
-            m.error(at + "/events", "SCN224", R"(event "step_done" does not belong to a broker)",
-                    R"(write the fault in faults.script, with "when")");
-        }
-        for (Shape const shape : fault.shapes) {
-            check_shape(m, shape, at + "/topology");
-        }
-    }
-}
-
 std::int64_t fewest_matched(Meaning& m, const Target& target) {
     std::int64_t const n = m.fewest_brokers();
     switch (target.kind) {
@@ -307,92 +334,19 @@ std::int64_t fewest_matched(Meaning& m, const Target& target) {
     return 0;
 }
 
-/// Whether the damage stays on the disk. The fault budget is checked before each such fault.
-bool lasts_on_disk(FaultKind kind) {
-    return is_damage(kind) && kind != FaultKind::read_flip && kind != FaultKind::misdirected_read &&
-           kind != FaultKind::stale_read && kind != FaultKind::lost_fsync;
-}
-
-/// Reports disk damage that faults.limits never allows. Skips faults with may_miss, because the
-/// scenario accepts that they have no effect.
-void check_damage(Meaning& m, const Element& element, const std::string& at) {
-    const FaultLimits& limits = m.scenario.faults.limits;
-    if (element.may_miss || !is_damage(element.kind) ||
-        !m.good({"/cluster/brokers", at, "/faults/limits"})) {
-        return;
-    }
-    if (element.keeps_identity && !limits.unsafe_wipe) {
-        m.error(at + "/args/keeps_identity", "SCN221",
-                "a wiped disk that keeps its identity needs limits.unsafe_wipe");
-    }
-    std::int64_t const struck = fewest_matched(m, element.target);
-    bool const all_brokers =
-        element.target.kind == TargetKind::all || (struck > 0 && m.most_brokers() == 1);
-    if (all_brokers && limits.budget == Budget::strict && lasts_on_disk(element.kind)) {
-        m.error(at + "/target", "SCN225",
-                fmt::format("{} on every broker leaves no intact replica", name_of(element.kind)),
-                R"(write "limits": {"budget": "beyond"}, or leave a quorum alone)");
-    }
-    if (limits.max_damaged && struck > *limits.max_damaged) {
-        m.error(
-            at + "/target", "SCN221",
-            fmt::format("{} on \"{}\" damages {} brokers, but max_damaged is {}",
-                        name_of(element.kind), element.target.text, struck, *limits.max_damaged));
-    }
-}
-
-void check_limits(Meaning& m) {
-    const FaultLimits& limits = m.scenario.faults.limits;
+void check_faults(Meaning& m) {
     Duration const end{m.scenario.run.virtual_time.smallest()};
-    if (m.good({"/run/virtual_time", "/faults/limits"}) && limits.stop_before_end >= end) {
+    if (m.good({"/run/virtual_time", "/faults/limits"}) &&
+        m.scenario.faults.limits.stop_before_end >= end) {
         m.error("/faults/limits/stop_before_end", "SCN222",
                 "stop_before_end is as long as the run phase, so no fault can happen");
     }
-    for (const RandomFault& fault : m.scenario.faults.random) {
-        if (!fault.arguments.declared && !contains(m.scenario.tags, "demonstration")) {
-            m.error("/faults/random/start_conflict/args/declared", "SCN230",
-                    "an undeclared failed start is only for demonstrations",
-                    "add the tag \"demonstration\"");
-        }
-        if (fault.arguments.keeps_identity && !limits.unsafe_wipe) {
-            m.error("/faults/random/wipe/args/keeps_identity", "SCN221",
-                    "a wiped disk that keeps its identity needs limits.unsafe_wipe");
-        }
-    }
-    for (std::size_t i = 0; i < m.scenario.faults.script.size(); ++i) {
-        const Element& element = m.scenario.faults.script[i];
-        check_damage(m, element, pointer_to("/faults/script", i));
-        bool const forces =
-            element.kind == FaultKind::force_reconfigure || element.kind == FaultKind::force_leader;
-        if (forces && limits.budget == Budget::strict &&
-            m.good({pointer_to("/faults/script", i), "/faults/limits"})) {
-            m.error(pointer_to("/faults/script", i) + "/do", "SCN225",
-                    fmt::format("{} always exceeds what a correct broker survives",
-                                name_of(element.kind)),
-                    R"(write "limits": {"budget": "beyond"})");
-        }
-        if (!element.declared && !contains(m.scenario.tags, "demonstration")) {
-            m.error(pointer_to("/faults/script", i) + "/args/declared", "SCN230",
-                    "an undeclared failed start is only for demonstrations",
-                    "add the tag \"demonstration\"");
-        }
-        bool const downs = rules_of(element.kind).downs == Downs::all;
-        bool const all_brokers = rules_of(element.kind).target == TargetUse::none;
-        std::int64_t const down =
-            all_brokers ? m.fewest_brokers() : fewest_matched(m, element.target);
-        std::string const at = pointer_to("/faults/script", i);
-        if (!downs || element.may_miss || !m.good({"/cluster/brokers", at, "/faults/limits"})) {
-            continue;
-        }
-        if (limits.keep_quorum && down > (m.fewest_brokers() - 1) / 2) {
-            m.error(at + "/target", "SCN221",
-                    fmt::format("{} on \"{}\" takes the quorum down, but keep_quorum is set",
-                                name_of(element.kind), element.target.text));
-        } else if (limits.max_down && down > *limits.max_down) {
-            m.error(
-                at + "/target", "SCN221",
-                fmt::format("{} on \"{}\" takes {} brokers down, but max_down is {}",
-                            name_of(element.kind), element.target.text, down, *limits.max_down));
+    for (const WrittenFault& written : written_faults(m)) {
+        if (written.random != nullptr) {
+            check_random(m, *written.random, written.at);
+        } else {
+            check_scripted(m, written.element, written.at);
+            check_limits(m, written.element, written.at);
         }
     }
 }

@@ -1,6 +1,6 @@
 // Checks consumer groups: the timers of members, and references to groups, members and the offsets
 // topic, which must exist in every run.
-#include "faults/kinds.h"
+#include "faults/fault_type.h"
 #include "scenarios/src/check/meaning.h"
 #include "scenarios/src/format/scalar.h"
 
@@ -91,20 +91,22 @@ void check_members(Meaning& m) {
     }
 }
 
-void check_fault(Meaning& m, FaultKind kind, const Element& arguments, const std::string& at) {
+void check_fault(Meaning& m, const Element& element, const std::string& at) {
+    FaultKind const kind = element.kind;
+    std::string const group{element.text(arg::group)};
+    std::string_view const partition = element.text(arg::partition);
     // The check of a written target reports a missing group, too.
-    bool const is_unaimed = group_of(kind) == "consumer" && !m.written(at, "target");
-    if (is_unaimed && m.good({at}) && need_members(m, name_of(kind), at) &&
-        !arguments.consumer_group.empty()) {
-        check_group(m, arguments.consumer_group, 0, at + "/args/group");
+    bool const is_unaimed = kind->group == "consumer" && !m.written(at, "target");
+    if (is_unaimed && m.good({at}) && need_members(m, name_of(kind), at) && !group.empty()) {
+        check_group(m, group, 0, at + "/args/group");
     }
-    check_offsets_partition(m, arguments.partition_text, at + "/args/partition");
+    check_offsets_partition(m, partition, at + "/args/partition");
     if (m.scenario.workload.group.empty()) {
         return;
     }
-    bool const cuts = kind == FaultKind::delete_records &&
-                      arguments.partition_text == fmt::format("{}/0", offsets_topic_name);
-    if (cuts || arguments.topic == offsets_topic_name) {
+    bool const cuts =
+        kind->has(Trait::deletes_records) && partition == fmt::format("{}/0", offsets_topic_name);
+    if (cuts || element.text(arg::topic) == offsets_topic_name) {
         m.error(at + (cuts ? "/args/partition" : "/args/topic"), "SCN224",
                 fmt::format("{} cannot strike {}", name_of(kind), offsets_topic_name),
                 R"(delete offsets with "do": "group_admin", "args": {"action": "delete"})");
@@ -140,18 +142,13 @@ void check_consumer_groups(Meaning& m) {
     if (!m.scenario.workload.group.empty()) {
         check_members(m);
     }
-    const FaultSpec& faults = m.scenario.faults;
-    for (std::size_t i = 0; i < faults.script.size(); ++i) {
-        check_fault(m, faults.script[i].kind, faults.script[i], pointer_to("/faults/script", i));
-    }
-    for (const RandomFault& fault : faults.random) {
-        std::string const at = pointer_to("/faults/random", name_of(fault.kind));
-        if (fault.enabled.parts_per_billion == 0) {
+    for (const WrittenFault& fault : written_faults(m)) {
+        if (fault.random != nullptr && fault.random->enabled.parts_per_billion == 0) {
             continue;  // it only keeps a swarm from drawing the kind
         }
-        check_fault(m, fault.kind, fault.arguments, at);
-        for (std::size_t i = 0; i < fault.events.size(); ++i) {
-            check_group_event(m, fault.events[i], pointer_to(at + "/events", i));
+        check_fault(m, fault.element, fault.at);
+        for (std::size_t i = 0; fault.random != nullptr && i < fault.random->events.size(); ++i) {
+            check_group_event(m, fault.random->events[i], pointer_to(fault.at + "/events", i));
         }
     }
 }

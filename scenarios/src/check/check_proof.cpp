@@ -1,6 +1,6 @@
 // Finds scenarios that cannot fail: named properties that no fault can violate (SCN231), and faults
 // that can never happen (SCN232).
-#include "faults/kinds.h"
+#include "faults/fault_type.h"
 #include "scenarios/src/check/meaning.h"
 #include "scenarios/src/format/properties.h"
 
@@ -12,28 +12,6 @@
 namespace brokersim {
 namespace {
 
-bool is_on(const RandomFault& fault) {
-    bool const per_message = rules_of(fault.kind).placement == Placement::per_message;
-    return fault.enabled.parts_per_billion > 0 &&
-           (!per_message || fault.probability.parts_per_billion > 0);
-}
-
-/// Whether a fault of one of `kinds` (empty: any) can happen in this scenario. `heal` and `restart`
-/// only undo other faults, so they do not count.
-bool is_threatened(const Scenario& scenario, std::string_view kinds) {
-    auto const threatens = [&](FaultKind kind) {
-        return kind != FaultKind::heal && kind != FaultKind::restart &&
-               (kinds.empty() || has_word(kinds, name_of(kind)));
-    };
-    const FaultSpec& faults = scenario.faults;
-    return faults.swarm ||
-           std::any_of(faults.script.begin(), faults.script.end(),
-                       [&](const Element& element) { return threatens(element.kind); }) ||
-           std::any_of(faults.random.begin(), faults.random.end(), [&](const RandomFault& fault) {
-               return is_on(fault) && threatens(fault.kind);
-           });
-}
-
 /// Whether acks=1 is used and every fault is a power loss of a quorum, which excuses every loss
 /// (T09).
 bool excuses_every_loss(Meaning& m) {
@@ -43,10 +21,8 @@ bool excuses_every_loss(Meaning& m) {
     std::int64_t const quorum = m.most_brokers() / 2 + 1;
     return never_all && !faults.swarm && faults.random.empty() && !faults.script.empty() &&
            std::all_of(faults.script.begin(), faults.script.end(), [&](const Element& element) {
-               bool const undoes =
-                   element.kind == FaultKind::heal || element.kind == FaultKind::restart;
-               return undoes ||
-                      (element.kind == FaultKind::crash && element.crash == CrashKind::power &&
+               return element.kind->has(Trait::undoes) ||
+                      (fault_text(element) == "crash.power" &&
                        fewest_matched(m, element.target) >= quorum);
            });
 }
@@ -75,7 +51,7 @@ void check_threats(Meaning& m) {
         }
         const PropertyRow* const row = property_of(expect.holds[i]);
         std::string_view const name = row != nullptr ? row->name : expect.holds[i];
-        if (!is_threatened(m.scenario, *threats)) {
+        if (!may_happen(m.scenario, [&](FaultKind kind) { return threatens(kind, *threats); })) {
             std::string message = fmt::format("no fault in this scenario can violate {}", name);
             std::string help = threats->empty() ? "add a fault, or write \"safety\""
                                                 : fmt::format("add one of: {}", *threats);
@@ -96,14 +72,6 @@ void check_threats(Meaning& m) {
     }
 }
 
-/// Whether a fault may change the members of a partition.
-bool may_change_members(const FaultSpec& faults) {
-    return faults.swarm || std::ranges::any_of(faults.script, may_move_replicas, &Element::kind) ||
-           std::ranges::any_of(faults.random, [](const RandomFault& fault) {
-               return is_on(fault) && may_move_replicas(fault.kind);
-           });
-}
-
 /// Returns why a target can never match a broker, or "".
 std::string why_unmatched(Meaning& m, const Target& target) {
     std::int64_t const most = m.most_brokers();
@@ -111,7 +79,9 @@ std::string why_unmatched(Meaning& m, const Target& target) {
     bool const begins_single = std::ranges::all_of(topics, [](const TopicSpec& topic) {
         return topic.replication_factor && topic.replication_factor->largest() == 1;
     });
-    bool const single = most == 1 || (begins_single && !may_change_members(m.scenario.faults));
+    bool const single = most == 1 || (begins_single && !may_happen(m.scenario, [](FaultKind kind) {
+                                          return kind->has(Trait::moves_replicas);
+                                      }));
     bool const follows = target.kind == TargetKind::follower ||
                          target.kind == TargetKind::followers ||
                          target.kind == TargetKind::lagging || target.kind == TargetKind::learner ||
@@ -127,14 +97,6 @@ std::string why_unmatched(Meaning& m, const Target& target) {
     return "";
 }
 
-bool acts_on_links(FaultKind kind) {
-    return rules_of(kind).target == TargetUse::links;
-}
-
-void never(Meaning& m, const std::string& at, const std::string& why) {
-    m.error(at, "SCN232", "this fault can never happen: " + why);
-}
-
 std::int64_t most_messages(const WorkloadSpec& workload) {
     std::int64_t messages = workload.steps.empty() ? workload.messages.largest() : 0;
     for (const StepSpec& step : workload.steps) {
@@ -143,40 +105,22 @@ std::int64_t most_messages(const WorkloadSpec& workload) {
     return messages;
 }
 
-bool some_broker_goes_down(const Scenario& scenario) {
-    auto const downs = [](FaultKind kind) { return rules_of(kind).downs != Downs::none; };
-    const FaultSpec& faults = scenario.faults;
-    return faults.swarm ||
-           std::any_of(faults.script.begin(), faults.script.end(),
-                       [&](const Element& element) { return downs(element.kind); }) ||
-           std::any_of(faults.random.begin(), faults.random.end(),
-                       [&](const RandomFault& fault) { return is_on(fault) && downs(fault.kind); });
-}
-
 /// Returns why a kind has no effect in every cluster that this scenario can draw, or "".
 std::string why_ineffective(Meaning& m, FaultKind kind, bool groups) {
-    bool const between_brokers =
-        acts_on_links(kind) && kind != FaultKind::delay && kind != FaultKind::slow_link;
+    bool const between_brokers = kind->target == TargetUse::links && kind->has(Trait::needs_peers);
     if (m.most_brokers() == 1 && between_brokers) {
         return "a single broker has no peer to send messages to";
     }
-    if (m.most_brokers() == 1 && rules_of(kind).topology && !groups) {
+    if (m.most_brokers() == 1 && kind->has(Trait::topology) && !groups) {
         return "a shape needs at least two brokers";
     }
     return "";
 }
 
-void check_element(Meaning& m, const Element& element, const std::string& at) {
-    const FaultSpec& faults = m.scenario.faults;
+std::string why_never(Meaning& m, const Element& element) {
     std::string why = why_ineffective(m, element.kind, element.shape == Shape::groups);
     if (why.empty()) {
         why = why_unmatched(m, element.target);
-    }
-    if (element.kind == FaultKind::restart && !some_broker_goes_down(m.scenario)) {
-        why = "no broker in this scenario goes down";
-    } else if (element.kind == FaultKind::heal && faults.script.size() == 1 &&
-               faults.random.empty() && !faults.swarm) {
-        why = "there is no other fault to heal";
     }
     const Trigger& trigger = element.trigger;
     std::string_view const event = trigger.event;
@@ -186,16 +130,14 @@ void check_element(Meaning& m, const Element& element, const std::string& at) {
         why = fmt::format("there are only {} messages to acknowledge",
                           most_messages(m.scenario.workload));
     }
-    if (!why.empty()) {
-        never(m, at, why);
-    }
+    return why;
 }
 
 /// Whether the limits refuse every fault of a kind that takes brokers down.
 bool is_always_refused(Meaning& m, FaultKind kind) {
     const FaultLimits& limits = m.scenario.faults.limits;
-    return rules_of(kind).downs != Downs::none && ((limits.keep_quorum && m.most_brokers() < 3) ||
-                                                   (limits.max_down && *limits.max_down == 0));
+    return kind->downs != Downs::none && ((limits.keep_quorum && m.most_brokers() < 3) ||
+                                          (limits.max_down && *limits.max_down == 0));
 }
 
 bool waits_for_itself(const FaultSpec& faults, const RandomFault& fault) {
@@ -206,7 +148,7 @@ bool waits_for_itself(const FaultSpec& faults, const RandomFault& fault) {
            });
 }
 
-void check_random_fault(Meaning& m, const RandomFault& fault, const std::string& at) {
+std::string why_never_drawn(Meaning& m, const RandomFault& fault) {
     Duration const end =
         Duration{m.scenario.run.virtual_time.largest()} - m.scenario.faults.limits.stop_before_end;
     std::string why = why_ineffective(m, fault.kind, false);
@@ -229,37 +171,21 @@ void check_random_fault(Meaning& m, const RandomFault& fault, const std::string&
                                      [&](const Target& t) { return !why_unmatched(m, t).empty(); });
         why = all ? why_unmatched(m, fault.targets.front()) : "";
     }
-    if (!why.empty()) {
-        never(m, at, why);
-    }
-}
-
-void check_firing(Meaning& m) {
-    if (!m.good({"/cluster"})) {
-        return;
-    }
-    const FaultSpec& faults = m.scenario.faults;
-    for (std::size_t i = 0; i < faults.script.size(); ++i) {
-        std::string const at = pointer_to("/faults/script", i);
-        // Skips faults with may_miss: a random fault that was exported as a script has that flag,
-        // and its target may match no broker.
-        if (m.good({at}) && !faults.script[i].may_miss) {
-            check_element(m, faults.script[i], at);
-        }
-    }
-    for (const RandomFault& fault : faults.random) {
-        std::string const at = pointer_to("/faults/random", name_of(fault.kind));
-        if (m.good({at, "/faults/limits"})) {
-            check_random_fault(m, fault, at);
-        }
-    }
+    return why;
 }
 
 }  // namespace
 
 void check_proof(Meaning& m) {
     check_threats(m);
-    check_firing(m);
+    for (const WrittenFault& fault : written_faults(m)) {
+        std::string const why = fault.random == nullptr      ? why_never(m, fault.element)
+                                : m.good({"/faults/limits"}) ? why_never_drawn(m, *fault.random)
+                                                             : "";
+        if (!why.empty()) {
+            fault.never(why);
+        }
+    }
 }
 
 }  // namespace brokersim

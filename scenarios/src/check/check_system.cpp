@@ -1,5 +1,5 @@
 // Refuses the keys, faults, targets and events that the system of a scenario cannot support.
-#include "faults/kinds.h"
+#include "faults/fault_type.h"
 #include "scenarios/src/check/meaning.h"
 #include "scenarios/src/format/key_tables.h"
 #include "scenarios/src/format/knobs.h"
@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <ranges>
 
 namespace brokersim {
 namespace {
@@ -72,47 +73,32 @@ void check_own_trigger(Meaning& m, const Trigger& trigger, const std::string& at
     }
 }
 
-/// kind_at: the pointer of the value that names the kind.
-void check_own_fault(Meaning& m, FaultKind kind, const Element& element, const std::string& at,
-                     const std::string& kind_at) {
-    if (m.scenario.system == nullptr) {
-        return;
-    }
-    if (std::string_view const why = why_unfit(*m.scenario.system, kind); !why.empty()) {
-        refuse(m, kind_at, fmt::format("the fault {}", name_of(kind)), why);
-        return;
-    }
-    if (element.only != 0) {
-        refuse(m, at + "/only", "the key \"only\"", "the simulator cannot read its messages");
-    }
-    if (element.reassigns || element.then != AfterMove::wait || element.asks_early ||
-        element.version != BrokerVersion::same || element.error_at != ErrorAt::any) {
-        refuse(m, at + "/args", "these arguments",
-               "only the broker has reassigns, then, asks_early, version and error_at");
-    }
-}
-
-void check_own_faults(Meaning& m) {
-    const FaultSpec& faults = m.scenario.faults;
-    for (std::size_t i = 0; i < faults.script.size(); ++i) {
-        const Element& element = faults.script[i];
-        std::string const at = pointer_to("/faults/script", i);
-        check_own_fault(m, element.kind, element, at, at + "/do");
-        check_own_trigger(m, element.trigger, at);
-        check_own_target(m, element.target, at + "/target");
-        for (const std::vector<Target>& side : element.groups) {
-            for (const Target& target : side) {
-                check_own_target(m, target, at + "/topology");
+void check_own_fault(Meaning& m, const WrittenFault& fault) {
+    const Element& element = fault.element;
+    const std::string& at = fault.at;
+    if (std::string_view const why = why_unfit(m.scenario.system, element.kind); !why.empty()) {
+        refuse(m, fault.random != nullptr ? at : at + "/do",
+               fmt::format("the fault {}", element.kind->name), why);
+    } else if (m.scenario.system != nullptr) {
+        if (element.only != 0) {
+            refuse(m, at + "/only", "the key \"only\"", "the simulator cannot read its messages");
+        }
+        for (const ArgumentRow& row : element.kind->args) {
+            if (row.is_broker_only && element.number(row) != row.initial) {
+                refuse(m, at + "/args", "the argument " + json_quoted(row.key),
+                       "only the broker has it");
             }
         }
     }
-    for (const RandomFault& fault : faults.random) {
-        std::string const at = pointer_to("/faults/random", name_of(fault.kind));
-        check_own_fault(m, fault.kind, fault.arguments, at, at);
-        for (const Target& target : fault.targets) {
-            check_own_target(m, target, at + "/target");
-        }
-        for (const std::string& event : fault.events) {
+    check_own_trigger(m, element.trigger, at);
+    for (const Target& target : fault.targets) {
+        check_own_target(m, target, at + "/target");
+    }
+    for (const Target& target : element.groups | std::views::join) {
+        check_own_target(m, target, at + "/topology");
+    }
+    if (fault.random != nullptr) {
+        for (const std::string& event : fault.random->events) {
             check_own_event(m, event, at + "/events");
         }
     }
@@ -173,7 +159,9 @@ void check_system(Meaning& m) {
                    "another system has it");
         }
     }
-    check_own_faults(m);
+    for (const WrittenFault& fault : written_faults(m)) {
+        check_own_fault(m, fault);
+    }
     for (std::size_t i = 0; i < scenario.workload.steps.size(); ++i) {
         const StepSpec& step = scenario.workload.steps[i];
         std::string const at = pointer_to("/workload/steps", i);

@@ -1,6 +1,8 @@
 // Finds positions in the checked tree and reports findings.
 #include "scenarios/src/check/meaning.h"
 
+#include "scenarios/src/draw/draw_streams.h"
+
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -98,6 +100,56 @@ void Meaning::error(const std::string& pointer, std::string code, std::string me
     findings.add(at, pointer,
                  {std::move(code), std::move(message), help.empty() ? advice(pointer) : help},
                  {place(pointer, own)});
+}
+
+bool WrittenFault::ends() const {
+    return written("", "for") ||
+           (random == nullptr &&
+            std::ranges::any_of(m.scenario.faults.script, [&](const Element& other) {
+                std::string_view const healed = other.text(arg::fault);
+                return other.kind->name == "heal" && (healed.empty() || healed == element.id);
+            }));
+}
+
+void WrittenFault::warn(std::string_view path, std::string message, std::string help) const {
+    // A random fault that was exported as a script states arguments that it does not use.
+    if (m.good({at}) && !(element.may_miss && is_drawn_id(element.id))) {
+        std::string const pointer = at + std::string{path};
+        m.findings.warn(m.span(pointer), pointer, "SCN109", std::move(message), std::move(help));
+    }
+}
+
+void WrittenFault::never(std::string_view why) const {
+    if (m.good({at, "/cluster"}) && !element.may_miss) {
+        m.error(at, "SCN232", fmt::format("this fault can never happen: {}", why));
+    }
+}
+
+std::vector<WrittenFault> written_faults(Meaning& m) {
+    std::vector<WrittenFault> all;
+    for (const ScriptElement& element : m.scenario.faults.script) {
+        all.push_back(
+            {m, element, nullptr, {&element.target, 1}, pointer_to("/faults/script", all.size())});
+    }
+    for (const RandomFault& fault : m.scenario.faults.random) {
+        all.push_back(
+            {m, fault, &fault, fault.targets, pointer_to("/faults/random", fault.kind->name)});
+    }
+    return all;
+}
+
+bool is_on(const RandomFault& fault) {
+    return fault.enabled.parts_per_billion > 0 &&
+           (fault.kind->placement != Placement::per_message ||
+            fault.probability.parts_per_billion > 0);
+}
+
+bool may_happen(const Scenario& scenario, const std::function<bool(FaultKind)>& fits) {
+    const FaultSpec& faults = scenario.faults;
+    return faults.swarm || std::ranges::any_of(faults.script, fits, &Element::kind) ||
+           std::ranges::any_of(faults.random, [&](const RandomFault& fault) {
+               return is_on(fault) && fits(fault.kind);
+           });
 }
 
 std::int64_t Meaning::fewest_brokers() const {

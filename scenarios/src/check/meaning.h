@@ -1,10 +1,13 @@
 // The context of the semantic checks, and one function for each part of a scenario.
 #pragma once
 
+#include "faults/fault_type.h"
 #include "scenarios/src/format/findings.h"
 #include "scenarios/src/format/scenario.h"
 
+#include <functional>
 #include <initializer_list>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -31,6 +34,35 @@ struct Meaning {
     [[nodiscard]] std::int64_t most_brokers() const;
 };
 
+/// One entry of faults.script or faults.random, as the checks see it.
+struct WrittenFault {
+    Meaning& m;
+    const ScriptElement& element;
+    const RandomFault* random;        // nullptr: it is scripted
+    std::span<const Target> targets;  // a random fault may list several, or none
+    std::string at;                   // its JSON pointer; the paths below are relative to it
+
+    template <class Value>
+    [[nodiscard]] Value operator[](const Argument<Value>& argument) const {
+        return element[argument];
+    }
+    [[nodiscard]] bool written(std::string_view path, std::string_view key) const {
+        return m.written(at + std::string{path}, key);
+    }
+    /// Whether it ends before the heal phase.
+    [[nodiscard]] bool ends() const;
+    /// Warns that a run does not follow a key as written (SCN109).
+    void warn(std::string_view path, std::string message, std::string help) const;
+    /// Reports that it can never happen (SCN232), unless it may miss.
+    void never(std::string_view why) const;
+};
+std::vector<WrittenFault> written_faults(Meaning& m);
+
+/// Whether a run may have a fault of a kind for which `fits` is true. A swarm may have any kind.
+bool may_happen(const Scenario& scenario, const std::function<bool(FaultKind)>& fits);
+/// Whether any seed can draw these faults.
+bool is_on(const RandomFault& fault);
+
 bool contains(const std::vector<std::string>& list, std::string_view word);
 
 // Refuses what the system of the scenario cannot support.
@@ -49,9 +81,8 @@ void check_group_event(Meaning& m, std::string_view event, const std::string& at
 void check_offsets_partition(Meaning& m, std::string_view partition, const std::string& at);
 // Checks of the faults.
 void check_ids(Meaning& m);
-void check_script(Meaning& m);
-void check_random(Meaning& m);
-void check_limits(Meaning& m);
+void check_faults(Meaning& m);
+void check_fault_id(Meaning& m, const std::string& id, const std::string& at);
 /// Checks when a fault or step starts. drawn: the trigger's fields that are distributions.
 void check_trigger(Meaning& m, const Trigger& trigger, const std::vector<DrawnField>& drawn,
                    const std::string& at);

@@ -2,7 +2,7 @@
 #include "scenarios/src/doc/doc.h"
 
 #include "broker_core/base/probes.h"
-#include "faults/kinds.h"
+#include "faults/fault_type.h"
 #include "faults/mutant_table.h"
 #include "files/suggest.h"
 #include "reports/terms/rules.h"
@@ -137,20 +137,19 @@ std::string_view target_text(TargetUse use) {
 }
 
 std::string explain_kind(FaultKind kind) {
-    const KindRules& rules = rules_of(kind);
-    std::string text = fmt::format("{}: a fault. {}: {}\n    {}\n", name_of(kind), group_of(kind),
-                                   meaning_of(kind), target_text(rules.target));
-    text += rules.lasts ? "    for: duration; default: until a heal or the heal phase\n"
-                        : "    does not support \"for\"\n";
-    if (rules.topology) {
+    const FaultType& rules = *kind;
+    std::string text = fmt::format("{}: a fault. {}: {}\n    {}\n", name_of(kind), kind->group,
+                                   kind->text, target_text(rules.target));
+    text += rules.has(Trait::lasts) ? "    for: duration; default: until a heal or the heal phase\n"
+                                    : "    does not support \"for\"\n";
+    if (rules.has(Trait::topology)) {
         text +=
             "    topology: groups, or one, leader, leader_with_clients, minority, "
             "minority_third, majority, halves, bridge, majorities_ring; direction: both, in, out\n";
     }
-    for (const KeyRow* row : keys_of("args")) {
-        if (has_word(rules.args, row->key)) {
-            text += fmt::format("    args.{}: {} ({})\n", row->key, row->text, facts_of(*row));
-        }
+    for (const ArgumentRow& row : rules.args) {
+        text += fmt::format("    args.{}: {} ({}{})\n", row.key, row.text, facts_of(row),
+                            row.example.empty() ? "" : ", required");
     }
     switch (rules.placement) {
         case Placement::never:
@@ -161,7 +160,8 @@ std::string explain_kind(FaultKind kind) {
                        "    in faults.random: repeatedly, with the time between two in \"every\"\n"
                        "    such as \"faults\": {{\"random\": {{\"{}\": {{\"every\": "
                        "\"1s\"{}}}}}}}\n",
-                       name_of(kind), kind == FaultKind::stale_image ? R"(, "for": "500ms")" : "");
+                       name_of(kind),
+                       rules.argument(arg::age.key) != nullptr ? R"(, "for": "500ms")" : "");
         case Placement::per_message:
             break;
     }
@@ -276,8 +276,8 @@ std::vector<Candidate> topics() {
     for (const KnobRow& knob : knob_table()) {
         words.push_back({knob.key.key});
     }
-    for (std::string_view const name : fault_kind_names) {
-        words.push_back({name});
+    for (FaultKind const kind : fault_kinds()) {
+        words.push_back({kind->name});
     }
     for (const PropertyRow& row : property_table()) {
         words.push_back({row.name});
@@ -354,8 +354,8 @@ std::string format_guide() {
         "hi]},\n"
         "    {\"exponential\": {\"mean\": m, \"max\": x}}, {\"choice\": [..], \"weights\": [..]}\n"
         "faults (`scenario doc KIND`)\n    ";
-    for (std::string_view const name : fault_kind_names) {
-        text += fmt::format("{} ", name);
+    for (FaultKind const kind : fault_kinds()) {
+        text += fmt::format("{} ", kind->name);
     }
     text +=
         "\n"

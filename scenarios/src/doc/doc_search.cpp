@@ -1,5 +1,5 @@
 // Finds a word in the texts of keys, faults, properties and catalogues.
-#include "faults/kinds.h"
+#include "faults/fault_type.h"
 #include "scenarios/src/doc/doc.h"
 #include "scenarios/src/format/catalogue.h"
 #include "scenarios/src/format/keys.h"
@@ -60,10 +60,13 @@ std::string mentions_of(std::string_view word) {
             found += fmt::format("    {:<24} {}\n", name, text);
         }
     };
-    for (std::size_t i = 0; i < fault_kind_names.size(); ++i) {
-        look(fault_kind_names[i], meaning_of(static_cast<FaultKind>(i)));
+    for (FaultKind const kind : fault_kinds()) {
+        look(kind->name, kind->text);
     }
     for (const KeyRow& row : key_table()) {
+        if (row.place == "faults.random") {
+            continue;  // its keys are the kinds
+        }
         look(
             row.place.empty() ? std::string{row.key} : fmt::format("{}.{}", row.place, row.key),
             row.words.empty() ? std::string{row.text} : fmt::format("{}: {}", row.text, row.words));

@@ -7,7 +7,7 @@
 #include "scenarios/src/doc/schema.h"
 
 #include "broker_core/base/probes.h"
-#include "faults/kinds.h"
+#include "faults/fault_type.h"
 #include "reports/terms/rules.h"
 #include "scenarios/src/format/keys.h"
 #include "scenarios/src/format/knobs.h"
@@ -22,6 +22,7 @@
 
 #include <algorithm>
 #include <array>
+#include <ranges>
 #include <set>
 #include <string_view>
 #include <vector>
@@ -137,8 +138,10 @@ std::string special_value(const KeyRow& row) {
         return R"({"type": "string", "minLength": 1, "maxLength": 249, "pattern": "^[^/()]*$"})";
     }
     if (place == "faults.script[]" && key == "do") {
-        return described({fault_kind_names.begin(), fault_kind_names.end()},
-                         [](std::string_view name) { return meaning_of(*fault_kind_named(name)); });
+        std::vector<std::string_view> names;
+        names.append_range(fault_kinds() |
+                           std::views::transform([](FaultKind kind) { return kind->name; }));
+        return described(names, [](std::string_view name) { return fault_kind(name)->text; });
     }
     if (place == "workload" && key == "group") {
         return R"({"type": "string", "pattern": "^[A-Za-z0-9._-]{1,190}$"})";
@@ -271,16 +274,15 @@ std::string object_of(const std::string& place, Inherits inherits);
 /// The schema of a fault that lets "args" have only the arguments of this kind.
 std::string arguments_of(FaultKind kind, Inherits inherits) {
     std::vector<std::string> properties;
-    for (const KeyRow* row : keys_of("args")) {
-        if (row->key == "comment" || has_word(rules_of(kind).args, row->key)) {
-            std::string const value = reference(fmt::format("args.{}", row->key));
-            properties.push_back(
-                fmt::format("{}: {}", json_quoted(row->key),
-                            inherits == Inherits::no
-                                ? value
-                                : fmt::format(R"({{"anyOf": [{}, {{"type": "null"}}]}})", value)));
-        }
+    for (const ArgumentRow& row : kind->args) {
+        std::string const value = reference(fmt::format("{}.{}", kind->name, row.key));
+        properties.push_back(
+            fmt::format("{}: {}", json_quoted(row.key),
+                        inherits == Inherits::no
+                            ? value
+                            : fmt::format(R"({{"anyOf": [{}, {{"type": "null"}}]}})", value)));
     }
+    properties.emplace_back(R"("comment": {})");
     return fmt::format(
         R"({{"properties": {{"args": {{"additionalProperties": false, "properties": {{{}}}}}}}}})",
         joined(properties));
@@ -306,7 +308,7 @@ std::string whole_value(const KeyRow& row, Inherits inherits) {
         }
         if (row.place == "faults.random") {
             return fmt::format(R"({{"allOf": [{}, {}]}})", reference("random_kind"),
-                               arguments_of(*fault_kind_named(row.key), Inherits::yes));
+                               arguments_of(fault_kind(row.key), Inherits::yes));
         }
         return object_of(below, inherits);
     }
@@ -333,10 +335,8 @@ std::string property_of(const KeyRow& row, Inherits inherits) {
     std::string const forms = null ? value + R"(, {"type": "null"})" : value;
     std::string const fallback =
         row.fallback.empty() ? "" : fmt::format(" Default: {}.", row.fallback);
-    std::string_view const text =
-        row.place == "faults.random" ? meaning_of(*fault_kind_named(row.key)) : row.text;
     return fmt::format(R"({}: {{"description": {}, "anyOf": [{}]}})", json_quoted(row.key),
-                       json_quoted(std::string{text} + "." + fallback), forms);
+                       json_quoted(std::string{row.text} + "." + fallback), forms);
 }
 
 /// Returns the JSON Schema clauses for the required and the mutually exclusive keys of the object
@@ -366,17 +366,24 @@ std::string rules_of_whole(std::string_view place) {
     return "";
 }
 
+/// The argument without which the kind would have no effect; empty if there is none.
+std::string_view needed_argument(FaultKind kind) {
+    auto const found = std::ranges::find_if(
+        kind->args, [](const ArgumentRow& row) { return !row.example.empty(); });
+    return found == kind->args.end() ? "" : found->key;
+}
+
 /// Returns the conditions that require a target, a topology or an argument for certain kinds of
 /// faults.
 std::string kind_needs() {
     std::vector<std::string_view> aimed;
     std::vector<std::string_view> shaped;
-    for (const KindRules& rules : kind_rules()) {
-        if (rules.target == TargetUse::brokers || rules.target == TargetUse::members) {
-            aimed.push_back(name_of(rules.kind));
+    for (FaultKind const kind : fault_kinds()) {
+        if (kind->target == TargetUse::brokers || kind->target == TargetUse::members) {
+            aimed.push_back(name_of(kind));
         }
-        if (rules.topology) {
-            shaped.push_back(name_of(rules.kind));
+        if (kind->has(Trait::topology)) {
+            shaped.push_back(name_of(kind));
         }
     }
     auto const when = [](const std::vector<std::string_view>& kinds, std::string_view then) {
@@ -386,10 +393,10 @@ std::string kind_needs() {
     };
     std::vector<std::string> needs = {when(aimed, R"({"required": ["target"]})"),
                                       when(shaped, R"({"required": ["topology"]})")};
-    for (const KindRules& rules : kind_rules()) {
-        needs.push_back(when({name_of(rules.kind)}, arguments_of(rules.kind, Inherits::no)));
-        if (std::string_view const argument = needed_argument(rules.kind); !argument.empty()) {
-            needs.push_back(when({name_of(rules.kind)},
+    for (FaultKind const kind : fault_kinds()) {
+        needs.push_back(when({name_of(kind)}, arguments_of(kind, Inherits::no)));
+        if (std::string_view const argument = needed_argument(kind); !argument.empty()) {
+            needs.push_back(when({name_of(kind)},
                                  fmt::format(R"({{"required": ["args"], "properties": {{"args": )"
                                              R"({{"required": ["{}"]}}}}}})",
                                              argument)));
@@ -430,15 +437,14 @@ std::string object_of(const std::string& place, Inherits inherits) {
 /// Returns the keys that a file without `extends` must contain, and that other files may inherit.
 std::string whole_file() {
     std::vector<std::string> kinds;
-    for (const KindRules& rules : kind_rules()) {
-        if (rules.placement != Placement::never) {
-            std::string_view const argument = needed_argument(rules.kind);
+    for (FaultKind const kind : fault_kinds()) {
+        if (kind->placement != Placement::never) {
+            std::string_view const argument = needed_argument(kind);
             kinds.push_back(fmt::format(
                 R"("{}": {{"not": {{"required": ["every", "probability"]}}, "anyOf": )"
                 R"([{{"required": ["{}"{}}}, {{"required": ["enabled"], )"
                 R"("properties": {{"enabled": {{"const": 0}}}}}}]}})",
-                name_of(rules.kind),
-                rules.placement == Placement::per_message ? "probability" : "every",
+                name_of(kind), kind->placement == Placement::per_message ? "probability" : "every",
                 argument.empty()
                     ? "]"
                     : fmt::format(R"(, "args"], "properties": {{"args": {{"required": ["{}"]}}}})",
@@ -458,11 +464,14 @@ std::string pattern(std::string_view name, std::string_view text, std::string_vi
                        json_quoted(text), json_quoted(expression));
 }
 
-/// Defines each argument of a fault once, as "args.NAME".
+/// Defines each argument of each kind of fault, as "KIND.NAME".
 std::string argument_definitions() {
     std::vector<std::string> all;
-    for (const KeyRow* row : keys_of("args")) {
-        all.push_back("\"args." + property_of(*row, Inherits::no).substr(1));
+    for (FaultKind const kind : fault_kinds()) {
+        for (const ArgumentRow& row : kind->args) {
+            all.push_back(
+                fmt::format("\"{}.{}", kind->name, property_of(row, Inherits::no).substr(1)));
+        }
     }
     return joined(all);
 }

@@ -1,6 +1,6 @@
 // Draws a run: first every value that is drawn once per run, then the plan of faults.
 #include "broker_core/base/hash.h"
-#include "faults/kinds.h"
+#include "faults/fault_type.h"
 #include "scenarios/src/draw/draw_streams.h"
 #include "scenarios/src/draw/vary.h"
 #include "scenarios/src/format/key_tables.h"
@@ -195,17 +195,10 @@ Duration interval_of(const StepConfig& step, std::int64_t rate_mhz, Duration run
     return Duration{ns_per_1000_s / rate_mhz};
 }
 
-/// Draws one field of the fault or workload step at `pointer`. place: the path of that object in
-/// the table of keys.
-std::int64_t draw_field(Draws& draws, std::string pointer, std::string_view place,
-                        const DrawnField& field) {
-    std::string_view key = path_of(field.field);
-    if (std::size_t const slash = key.find('/'); slash != std::string_view::npos) {
-        place = key.substr(0, slash);  // "when" or "args"
-        pointer += "/" + std::string{place};
-        key.remove_prefix(slash + 1);
-    }
-    return draws.value(pointer, *find_key(place, key), field.value);
+/// Draws one field of the fault or workload step at `pointer`.
+std::int64_t draw_field(Draws& draws, std::string_view pointer, const DrawnField& field) {
+    std::string const path = fmt::format("{}/{}", pointer, field.path);
+    return draws.value(path.substr(0, path.rfind('/')), field.row, field.value);
 }
 
 void draw_steps(Draws& draws, const WorkloadSpec& workload, RunConfig& run) {
@@ -220,8 +213,7 @@ void draw_steps(Draws& draws, const WorkloadSpec& workload, RunConfig& run) {
         std::string const pointer = "/workload/steps/" + spec.id;
         StepConfig step{.trigger = spec.when.value_or(Trigger{.at = spec.at.value_or(Duration{})})};
         for (const DrawnField& field : spec.drawn) {
-            set_field(step.trigger, field.field,
-                      draw_field(draws, pointer, "workload.steps[]", field));
+            set_field(step.trigger, field, draw_field(draws, pointer, field));
         }
         draw_keys(draws, pointer, key_tables::step_keys, spec, step);
         step.interval = interval_of(step, spec.rate_mhz.value_or(rate), run.virtual_time);
@@ -320,11 +312,11 @@ void draw_settings(Draws& draws, const TuningSpec& tuning, RunConfig& run) {
 /// Replaces the details of a random fault that only the broker has.
 void fit_to_system(Element& element) {
     element.only = 0;
-    element.reassigns = false;
-    element.then = AfterMove::wait;
-    element.then_after = {};
+    std::erase_if(element.args, [&](const Element::Given& given) {
+        return element.kind->argument(given.key)->is_broker_only;
+    });
     if (!fits_systems(element.target.kind)) {
-        element.target = {.kind = TargetKind::one, .text = "one"};
+        element.target = plain_target(TargetKind::one);
     }
     if (!fits_systems(element.trigger.on)) {  // its time may be one without any work
         element.trigger = {.at = element.trigger.at};
@@ -384,8 +376,7 @@ void draw_plan(Draws& draws, const Scenario& scenario, RunConfig& run) {
     for (const ScriptElement& written : scenario.faults.script) {
         Element element = written;
         for (const DrawnField& field : written.drawn) {
-            set_field(element, field.field,
-                      draw_field(draws, "/faults/script/" + written.id, "faults.script[]", field));
+            set_field(element, field, draw_field(draws, "/faults/script/" + written.id, field));
         }
         run.plan.push_back(std::move(element));
     }
@@ -410,15 +401,16 @@ void add_created_topics(RunConfig& run) {
     std::vector<broker::TopicConfig> const founding = run.topics;
     std::uint32_t created = 0;
     std::erase_if(run.plan, [&](const Element& element) {
-        bool const drawn = element.kind == FaultKind::create_topic && !element.scripted;
+        bool const drawn = element.kind->name == "create_topic" && !element.scripted;
         created += drawn ? 1U : 0U;
         return drawn && created > created_topics_at_most;
     });
     for (Element& element : run.plan) {
-        if (element.kind != FaultKind::create_topic) {
+        if (element.kind->name != "create_topic") {
             continue;
         }
-        std::string const name = element.topic.empty() ? "created" : element.topic;
+        std::string const name =
+            element.text(arg::topic).empty() ? "created" : std::string{element.text(arg::topic)};
         auto const like = std::find_if(founding.begin(), founding.end(), [&](const auto& topic) {
             return topic.name == plain_name(name);
         });
@@ -434,8 +426,7 @@ void add_created_topics(RunConfig& run) {
         for (int again = 2; std::any_of(run.topics.begin(), run.topics.end(), taken); ++again) {
             topic.name = fmt::format("{}#{}", plain_name(name), again);
         }
-        element.topic = topic.name;
-        element.topic_index = static_cast<std::uint32_t>(run.topics.size());
+        element.set(arg::topic.key, std::ssize(run.topics), topic.name);
         run.topics.push_back(std::move(topic));
     }
 }
@@ -495,7 +486,7 @@ RunConfig draw_run(const Scenario& scenario, std::uint64_t seed) {
     draw_plan(draws, scenario, run);
     add_created_topics(run);
     run.movable = std::any_of(run.plan.begin(), run.plan.end(), [](const Element& element) {
-        return may_move_replicas(element.kind);
+        return element.kind->has(Trait::moves_replicas);
     });
     run.drawn_values = std::move(draws.lines);
     return run;
@@ -506,7 +497,7 @@ std::vector<Element> draw_other_faults(const Scenario& scenario, std::uint64_t s
     RunConfig const run = draw_run(scenario, seed);
     std::vector<Element> plan = random_faults_of(other, scenario.faults, fault_phase_of(run));
     std::erase_if(plan, [](const Element& element) {
-        return element.kind == FaultKind::create_topic || element.kind == FaultKind::delete_topic;
+        return element.kind->name == "create_topic" || element.kind->name == "delete_topic";
     });
     return plan;
 }
@@ -519,7 +510,7 @@ bool deletes_records(const RunConfig& config) {
                            return topic.retention_bytes != 0 || topic.retention_time != Duration{};
                        }) ||
            std::any_of(config.plan.begin(), config.plan.end(), [](const Element& element) {
-               return element.kind == FaultKind::delete_records;
+               return element.kind->has(Trait::deletes_records);
            });
 }
 

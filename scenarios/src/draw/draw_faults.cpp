@@ -1,5 +1,5 @@
 // Draws the random faults of one kind as elements of the plan.
-#include "faults/kinds.h"
+#include "faults/fault_type.h"
 #include "scenarios/src/draw/draw_streams.h"
 #include "scenarios/src/format/scalar.h"
 #include "scenarios/src/format/targets.h"
@@ -16,12 +16,12 @@ namespace {
 constexpr std::array work_in_flight = {ArmOn::write, ArmOn::sync, ArmOn::group_window};
 
 Target default_target(const RandomFault& fault, const FaultPhase& phase) {
-    switch (rules_of(fault.kind).target) {
+    switch (fault.kind->target) {
         case TargetUse::none:
         case TargetUse::links:
-            return {.kind = TargetKind::all, .text = "all"};
+            return plain_target(TargetKind::all);
         case TargetUse::clients:
-            return {.kind = TargetKind::clients, .text = "clients"};
+            return plain_target(TargetKind::clients);
         case TargetUse::members:
             return group_target(TargetKind::member, phase.groups.front().name);
         case TargetUse::brokers:
@@ -29,9 +29,9 @@ Target default_target(const RandomFault& fault, const FaultPhase& phase) {
     }
     // The target of an administrative operation is the broker that joins or takes over, not the
     // source of the event.
-    return fault.events.empty() || is_administration(fault.kind)
-               ? Target{.kind = TargetKind::one, .text = "one"}
-               : Target{.kind = TargetKind::source, .text = "source"};
+    return plain_target(fault.events.empty() || fault.kind->has(Trait::asks_leader)
+                            ? TargetKind::one
+                            : TargetKind::source);
 }
 
 /// The random streams of one fault kind. They are separate so that a new key changes no other draw.
@@ -73,7 +73,7 @@ Trigger draw_trigger(KindStreams& streams, const RandomFault& fault, Duration at
 
 void arm_or_place(broker::Random& random, FaultKind kind, Duration at, Trigger& trigger) {
     trigger.at = at;
-    Waits const waits = rules_of(kind).waits;
+    Waits const waits = kind->waits;
     if (waits == Waits::always) {
         // A stall affects only a busy machine, so it waits for a write or sync in flight.
         trigger.kind = Trigger::Kind::arm;
@@ -97,50 +97,24 @@ bool is_drawn_id(std::string_view id) {
     return mark != std::string_view::npos && fault_kind_named(id.substr(0, mark)).has_value();
 }
 
-void set_field(Trigger& trigger, ElementField field, std::int64_t value) {
-    switch (field) {
-        case ElementField::at:
-            trigger.at = Duration{value};
-            break;
-        case ElementField::not_before:
-            trigger.not_before = Duration{value};
-            break;
-        case ElementField::after:
-            trigger.after = Duration{value};
-            break;
-        case ElementField::lasts:
-        case ElementField::grace:
-        case ElementField::by:
-        case ElementField::factor:
-            break;  // not a field of a trigger
-    }
+void set_field(Trigger& trigger, const DrawnField& field, std::int64_t value) {
+    (field.path == "at"           ? trigger.at
+     : field.path == "when/after" ? trigger.after
+                                  : trigger.not_before) = Duration{value};
 }
 
-void set_field(Element& element, ElementField field, std::int64_t value) {
-    switch (field) {
-        case ElementField::at:
-        case ElementField::not_before:
-        case ElementField::after:
-            set_field(element.trigger, field, value);
-            break;
-        case ElementField::lasts:
-            element.lasts = Duration{value};
-            break;
-        case ElementField::grace:
-            element.grace = Duration{value};
-            break;
-        case ElementField::by:
-            element.by = Duration{value};
-            break;
-        case ElementField::factor:
-            element.factor = static_cast<std::uint32_t>(value);
-            break;
+void set_field(Element& element, const DrawnField& field, std::int64_t value) {
+    if (field.path.starts_with("args/")) {
+        element.set(field.row.key, value);
+    } else if (field.path == "for") {
+        element.lasts = Duration{value};
+    } else {
+        set_field(element.trigger, field, value);
     }
 }
 
 void draw_random_fault(Draws& draws, const RandomFault& fault, const FaultPhase& phase,
                        std::vector<Element>& plan) {
-    const KindRules& rules = rules_of(fault.kind);
     std::string const at = "/faults/random/" + std::string{name_of(fault.kind)};
     broker::Random enabled = draws.stream(at + "/enabled");
     bool const on = enabled.chance(fault.enabled);
@@ -153,23 +127,21 @@ void draw_random_fault(Draws& draws, const RandomFault& fault, const FaultPhase&
     KindStreams streams{draws, at};
     std::vector<broker::Random> arguments;
     for (const DrawnField& field : fault.drawn) {
-        arguments.push_back(draws.stream(at + "/" + std::string{path_of(field.field)}));
+        arguments.push_back(draws.stream(at + "/" + field.path));
     }
     auto const draw_arguments = [&](Element& element) {
         for (std::size_t i = 0; i < arguments.size(); ++i) {
-            set_field(element, fault.drawn[i].field, fault.drawn[i].value.draw(arguments[i]));
+            set_field(element, fault.drawn[i], fault.drawn[i].value.draw(arguments[i]));
         }
     };
-    Element common = fault.arguments;
-    common.kind = fault.kind;
+    Element common = fault;
     common.scripted = false;
     common.target = default_target(fault, phase);
-    common.direction = fault.direction;
-    if (rules.placement == Placement::per_message) {
+    if (fault.kind->placement == Placement::per_message) {
         Element element = common;
         element.id = drawn_id(fault.kind, 1);
-        element.probability = fault.probability;
-        element.lasts = fault.lasts ? Duration{fault.lasts->draw(streams.lasts)} : phase.end;
+        element.set(arg::probability, fault.probability);
+        element.lasts = fault.length ? Duration{fault.length->draw(streams.lasts)} : phase.end;
         draw_arguments(element);
         if (!fault.targets.empty()) {
             element.target = fault.targets[streams.target.below(fault.targets.size())];
@@ -192,8 +164,8 @@ void draw_random_fault(Draws& draws, const RandomFault& fault, const FaultPhase&
         if (element.trigger.not_after.value_or(now) < now) {
             continue;  // the fault's delay would reach past the fault phase
         }
-        if (fault.lasts) {
-            element.lasts = Duration{fault.lasts->draw(streams.lasts)};
+        if (fault.length) {
+            element.lasts = Duration{fault.length->draw(streams.lasts)};
         }
         if (!fault.targets.empty()) {
             element.target = fault.targets[streams.target.below(fault.targets.size())];

@@ -4,6 +4,7 @@
 #include "broker_core/base/random.h"
 #include "scenarios/src/format/keys.h"
 #include "scenarios/src/format/run_config.h"
+#include "scenarios/src/format/targets.h"
 
 #include <cstdint>
 #include <span>
@@ -54,7 +55,54 @@ struct FaultPhase {
     std::span<const GroupConfig> groups;  // with any, the last partition holds the offsets
     std::span<const MemberConfig> members;
     const sys::Description* system = nullptr;  // nullptr: the broker
+
+    [[nodiscard]] Target role(TargetKind kind, std::size_t partition) const {
+        return role_target(kind, static_cast<std::uint32_t>(partition), partitions[partition]);
+    }
 };
+
+/// A part of the run phase in which the faults of a swarm start.
+struct Window {
+    Duration begin;
+    Duration end;
+};
+
+/// One fault that a swarm is drawing, as the descriptor of its kind sees it. Draw at most once in
+/// an expression, because compilers evaluate arguments in different orders.
+struct SwarmDraw {
+    broker::Random& random;
+    const FaultPhase& phase;
+    Element& element;
+    std::vector<Element>& plan;
+
+    bool one_in(std::uint64_t times) { return random.below(times) == 0; }
+    template <class Value>
+    void set(const Argument<Value>& argument, std::type_identity_t<Value> value) {
+        element.set(argument, value);
+    }
+    /// These two draw an argument from `low` to `high`, both inclusive.
+    template <class Value>
+    void uniform(const Argument<Value>& argument, std::type_identity_t<Value> low,
+                 std::type_identity_t<Value> high) {
+        element.set(argument.key, random.between(to_number(low), to_number(high)));
+    }
+    template <class Value>
+    void log_uniform(const Argument<Value>& argument, std::type_identity_t<Value> low,
+                     std::type_identity_t<Value> high) {
+        element.set(argument.key, random.log_uniform(to_number(low), to_number(high)));
+    }
+    Duration tenths_of_timeout(std::int64_t fewest, std::int64_t most) {
+        return random.between(phase.timeout * fewest / 10, phase.timeout * most / 10);
+    }
+    /// Adds a fault with the target `one` that fires this long before the element. role: the end of
+    /// its id. The result is valid until the next call.
+    Element& add_before(std::string_view kind, std::string_view role, Duration ahead);
+};
+
+/// Appends faults of members, administrators of groups and coordinators. Requires a group.
+/// faults/kinds/ defines it.
+void draw_group_swarm(Draws& draws, std::span<const Window> windows, const FaultPhase& phase,
+                      std::vector<Element>& plan);
 
 /// Appends the elements of `fault` to the plan, ordered by time.
 void draw_random_fault(Draws& draws, const RandomFault& fault, const FaultPhase& phase,
@@ -73,8 +121,8 @@ void draw_swarm_faults(Draws& draws, const SwarmStyle& style,
                        std::vector<Element>& plan);
 
 /// Sets a field of an element, or of a step's trigger, to its drawn value.
-void set_field(Trigger& trigger, ElementField field, std::int64_t value);
-void set_field(Element& element, ElementField field, std::int64_t value);
+void set_field(Trigger& trigger, const DrawnField& field, std::int64_t value);
+void set_field(Element& element, const DrawnField& field, std::int64_t value);
 
 /// Makes nine of ten crashes and shutdowns wait for work in flight, because a fault between write
 /// and sync finds more bugs than one at a random time. Disk faults always wait for work in flight.

@@ -10,9 +10,8 @@
 //
 // A SwarmStyle can focus a seed on a few classes that strike often, or at rare probes. Bugs that
 // need the same two faults in a short time hardly show among twenty classes.
-#include "faults/kinds.h"
+#include "faults/fault_type.h"
 #include "scenarios/src/draw/draw_streams.h"
-#include "scenarios/src/draw/swarm_classes.h"
 #include "scenarios/src/format/scalar.h"
 #include "scenarios/src/format/systems.h"
 
@@ -33,12 +32,30 @@ Duration tenths(Duration timeout, std::int64_t tenths_of_it) {
 }
 
 bool fits(const FaultPhase& phase, FaultKind kind) {
-    using enum FaultKind;
-    constexpr std::array between_nodes = {partition, drop,      duplicate, reorder,
-                                          clog,      bandwidth, flap,      start_order};
-    return phase.system == nullptr ||
-           (why_unfit(*phase.system, kind).empty() &&
-            (phase.brokers > 1 || !std::ranges::contains(between_nodes, kind)));
+    return phase.system == nullptr || (why_unfit(phase.system, kind).empty() &&
+                                       (phase.brokers > 1 || !kind->has(Trait::needs_peers)));
+}
+
+/// The kinds that swarms draw, each of which is a class of faults. The kinds of other systems are
+/// left out, so that loading a system changes no draw of another.
+std::vector<FaultKind> swarm_classes(const FaultPhase& phase) {
+    std::vector<FaultKind> classes = fault_kinds();
+    std::erase_if(classes, [&](FaultKind kind) {
+        return kind->swarm.percent == 0 ||
+               (kind->name.contains('.') && !why_unfit(phase.system, kind).empty());
+    });
+    // OLD ORDER
+    std::ranges::stable_sort(classes, {}, [](FaultKind kind) -> std::size_t {
+        std::string_view const last =
+            " memory_limit start_conflict replace create_topic delete_topic file_error lost_file "
+            "cut_file drill request ";
+        std::size_t const at = last.find(fmt::format(" {} ", kind->name));
+        return at != std::string_view::npos                               ? 10 + at
+               : kind->has(Trait::disk_error) || kind->has(Trait::damage) ? 1
+                                                                          : 0;
+    });
+    // END
+    return classes;
 }
 
 /// Draws the chaos windows: the periods of the run phase in which faults occur. Quiet periods lie
@@ -65,16 +82,15 @@ std::vector<Window> draw_windows(Draws& draws, const FaultPhase& phase) {
 }
 
 /// Draws which fault classes this seed enables.
-std::vector<bool> draw_classes(Draws& draws) {
+std::vector<bool> draw_classes(Draws& draws, std::span<const FaultKind> classes) {
     broker::Random mode = draws.stream("/faults/swarm/mode");
     std::uint64_t const percent = mode.below(100);
-    std::span<const SwarmClass> const classes = swarm_classes();
     std::uint64_t const only = mode.below(classes.size());
     std::vector<bool> on;
     for (std::size_t i = 0; i < classes.size(); ++i) {
-        std::string const at = fmt::format("/faults/swarm/{}/on", name_of(classes[i].kind));
+        std::string const at = fmt::format("/faults/swarm/{}/on", name_of(classes[i]));
         broker::Random random = draws.stream(at);
-        bool const by_chance = random.below(100) < classes[i].on_percent;
+        bool const by_chance = random.below(100) < classes[i]->swarm.percent;
         bool chosen = by_chance;
         if (percent < 5) {
             chosen = false;
@@ -94,16 +110,16 @@ std::vector<bool> draw_classes(Draws& draws) {
 
 /// Draws `count` classes by their probabilities. Crashes and network partitions keep their own,
 /// because most bugs need one of them to do harm.
-std::vector<bool> draw_few_classes(Draws& draws, std::int64_t count, const FaultPhase& phase) {
-    std::span<const SwarmClass> const classes = swarm_classes();
+std::vector<bool> draw_few_classes(Draws& draws, std::span<const FaultKind> classes,
+                                   std::int64_t count, const FaultPhase& phase) {
     std::vector<bool> on(classes.size());
     std::vector<std::size_t> urn;
     broker::Random random = draws.stream("/faults/swarm/few");
     for (std::size_t i = 0; i < classes.size(); ++i) {
-        if (classes[i].kind == FaultKind::crash || classes[i].kind == FaultKind::partition) {
-            on[i] = random.below(100) < classes[i].on_percent;
-        } else if (fits(phase, classes[i].kind)) {
-            urn.insert(urn.end(), classes[i].on_percent, i);
+        if (classes[i]->name == "crash" || classes[i]->name == "partition") {
+            on[i] = random.below(100) < classes[i]->swarm.percent;
+        } else if (fits(phase, classes[i])) {
+            urn.insert(urn.end(), classes[i]->swarm.percent, i);
         }
     }
     for (std::int64_t n = 0; n < count && !urn.empty(); ++n) {
@@ -125,29 +141,19 @@ struct ClassStreams {
           detail{draws.stream(at + "/detail")},
           arm{draws.stream(at + "/arm")},
           once{draws.stream(at + "/once")},
-          members{draws.stream(at + "/members")},
+          before{draws.stream(at + (at.ends_with("_leader") || at.ends_with("_records")
+                                        ? "/absence"
+                                        : "/members"))},
           links{draws.stream(at + "/links")},
           only{draws.stream(at + "/only")},
           shape{draws.stream(at + "/shape")},
           role{draws.stream(at + "/role")},
-          absence{draws.stream(at + "/absence")},
           work{draws.stream(at + "/work")},
           style{draws.stream(at + "/style")} {}
 
-    broker::Random intensity, every, lasts, target, detail, arm, once, members, links, only, shape,
-        role, absence, work, style;
+    broker::Random intensity, every, lasts, target, detail, arm, once, before, links, only, shape,
+        role, work, style;
 };
-
-Target word(TargetKind kind, std::string_view text) {
-    return {.kind = kind, .text = std::string{text}};
-}
-
-Target role(TargetKind kind, std::string_view name, std::size_t partition,
-            const FaultPhase& phase) {
-    Target target = word(kind, fmt::format("{}({})", name, phase.partitions[partition]));
-    target.partition = static_cast<std::uint32_t>(partition);
-    return target;
-}
 
 /// Draws a target: usually one broker, often a leader, sometimes several brokers, and rarely all at
 /// once. percents: 100 allows all of these targets; 75 allows only single brokers.
@@ -155,30 +161,30 @@ Target draw_brokers(broker::Random& random, const FaultPhase& phase, std::uint64
     std::uint64_t const percent = random.below(percents);
     std::size_t const partition = random.below(phase.partitions.size());
     if (percent < 40) {
-        return word(TargetKind::one, "one");
+        return plain_target(TargetKind::one);
     }
     if (percent < 65) {
-        return role(TargetKind::leader, "leader", partition, phase);
+        return phase.role(TargetKind::leader, partition);
     }
     if (percent < 75) {
-        return role(TargetKind::follower, "follower", partition, phase);
+        return phase.role(TargetKind::follower, partition);
     }
     if (percent < 87) {
-        return word(TargetKind::minority, "minority");
+        return plain_target(TargetKind::minority);
     }
-    return percent < 94 ? word(TargetKind::majority, "majority") : word(TargetKind::all, "all");
+    return percent < 94 ? plain_target(TargetKind::majority) : plain_target(TargetKind::all);
 }
 
 /// Half of the link faults affect only the links of one broker.
 void draw_links(ClassStreams& streams, const FaultPhase& phase, Element& element) {
     constexpr std::uint64_t one_broker = 75;
     element.target = streams.links.below(2) == 0 ? draw_brokers(streams.links, phase, one_broker)
-                                                 : word(TargetKind::all, "all");
+                                                 : plain_target(TargetKind::all);
 }
 
 /// One in four message faults affects only one or two kinds of messages.
 void draw_message_kinds(ClassStreams& streams, Element& element) {
-    std::uint32_t const struck = words_struck_by(element.kind);
+    std::uint32_t const struck = element.kind->messages;
     if (struck == 0 || streams.only.below(4) != 0) {
         return;
     }
@@ -205,14 +211,13 @@ void draw_rare_shape(ClassStreams& streams, const FaultPhase& phase, Element& el
 /// One in eight faults targets a candidate, a lagging follower, a learner, the former leader, or
 /// the broker that completed the last commit.
 void draw_rare_role(ClassStreams& streams, const FaultPhase& phase, Element& element) {
-    constexpr std::array roles = {
-        std::pair{TargetKind::candidate, "candidate"}, std::pair{TargetKind::lagging, "lagging"},
-        std::pair{TargetKind::tiebreaker, "tiebreaker"}, std::pair{TargetKind::learner, "learner"},
-        std::pair{TargetKind::former_leader, "former_leader"}};
+    constexpr std::array roles = {TargetKind::candidate, TargetKind::lagging,
+                                  TargetKind::tiebreaker, TargetKind::learner,
+                                  TargetKind::former_leader};
     if (phase.brokers > 1 && streams.role.below(8) == 0) {
-        const auto& [kind, name] = roles[streams.role.below(roles.size())];
+        TargetKind const role = roles[streams.role.below(roles.size())];
         std::size_t const partition = streams.role.below(phase.partitions.size());
-        element.target = role(kind, name, partition, phase);
+        element.target = phase.role(role, partition);
     }
 }
 
@@ -223,7 +228,7 @@ void draw_work(ClassStreams& streams, Element& element) {
     constexpr std::array works = {ArmOn::unsent_ack, ArmOn::replication, ArmOn::queued_request,
                                   ArmOn::snapshot,   ArmOn::recovery,    ArmOn::shutdown};
     bool const waits =
-        rules_of(element.kind).waits == Waits::mostly && element.trigger.kind == Trigger::Kind::arm;
+        element.kind->waits == Waits::mostly && element.trigger.kind == Trigger::Kind::arm;
     if (waits && streams.work.below(3) == 0) {
         bool const any_broker = element.target.kind == TargetKind::one;
         element.trigger.on =
@@ -233,159 +238,61 @@ void draw_work(ClassStreams& streams, Element& element) {
 
 /// Draws the probability and delay of a message fault, both log-uniform. Such a fault lasts a whole
 /// chaos window.
-void draw_message_class(ClassStreams& streams, FaultKind kind, const FaultPhase& phase,
-                        Element& element) {
+void draw_message_class(ClassStreams& streams, const FaultPhase& phase, Element& element) {
     std::int64_t const parts = streams.intensity.log_uniform(1'000'000, 100'000'000);
     std::int64_t const slowest = std::max<std::int64_t>(2'000'000, phase.timeout.nanoseconds() / 2);
     Duration const by{streams.detail.log_uniform(1'000'000, slowest)};
-    if (kind != FaultKind::delay) {
-        element.probability.parts_per_billion = static_cast<std::uint32_t>(parts);
-    }
-    if (kind == FaultKind::delay || kind == FaultKind::reorder) {
-        element.by = by;
-    }
+    element.set(arg::probability.key, parts);
+    element.set(arg::by, by);
 }
 
 /// Draws the duration of one fault of the class `row`.
-Duration draw_length(ClassStreams& streams, const SwarmClass& row, const FaultPhase& phase) {
-    Duration const usual = streams.lasts.between(tenths(phase.timeout, row.shortest),
-                                                 tenths(phase.timeout, row.longest));
+Duration draw_length(ClassStreams& streams, FaultKind kind, const FaultPhase& phase) {
+    Duration const usual = streams.lasts.between(tenths(phase.timeout, kind->swarm.shortest),
+                                                 tenths(phase.timeout, kind->swarm.longest));
     Duration const outage =
         streams.lasts.between(tenths(phase.timeout, 200), tenths(phase.timeout, 1'000));
     bool const is_outage = streams.lasts.below(10) == 0;
-    return row.long_outages && is_outage ? outage : usual;
+    return kind->swarm.long_outages && is_outage ? outage : usual;
 }
 
-void draw_details(ClassStreams& streams, const SwarmClass& row, const FaultPhase& phase,
-                  Element& element) {
-    const KindRules& rules = rules_of(row.kind);
-    if (is_administration(row.kind)) {
+void draw_details(ClassStreams& streams, FaultKind kind, const FaultPhase& phase, Element& element,
+                  std::vector<Element>& plan) {
+    const FaultType& rules = *kind;
+    if (kind->has(Trait::asks_leader)) {
         // The broker is drawn when the fault fires, from those that are eligible then.
-        element.target = word(TargetKind::one, "one");
+        element.target = plain_target(TargetKind::one);
         if (rules.target != TargetUse::brokers) {
-            element.target = word(TargetKind::all, "all");
+            element.target = plain_target(TargetKind::all);
         }
     } else if (rules.target == TargetUse::brokers) {
         // Disk damage strikes only one broker: the fault budget allows few damaged disks at once.
         constexpr std::uint64_t any_number = 100;
         constexpr std::uint64_t one_broker = 75;
         element.target =
-            draw_brokers(streams.target, phase, is_damage(row.kind) ? one_broker : any_number);
-        if (!is_damage(row.kind)) {
+            draw_brokers(streams.target, phase, kind->has(Trait::damage) ? one_broker : any_number);
+        if (!kind->has(Trait::damage)) {
             draw_rare_role(streams, phase, element);
         }
     } else if (rules.target == TargetUse::clients) {
-        element.target = word(TargetKind::clients, "clients");
+        element.target = plain_target(TargetKind::clients);
     } else if (rules.target == TargetUse::links) {
         draw_links(streams, phase, element);
     } else {
-        element.target = word(TargetKind::all, "all");
+        element.target = plain_target(TargetKind::all);
     }
-    if (rules.lasts) {
-        element.lasts = draw_length(streams, row, phase);
+    if (rules.has(Trait::lasts)) {
+        element.lasts = draw_length(streams, kind, phase);
     }
-    if (row.arguments != nullptr) {
-        row.arguments(streams.detail, phase, element);
+    if (rules.draw) {
+        SwarmDraw details{streams.detail, phase, element, plan};
+        rules.draw(details);
     }
-    if (rules.topology) {
+    if (rules.has(Trait::topology)) {
         draw_rare_shape(streams, phase, element);
     }
     draw_message_kinds(streams, element);
     draw_work(streams, element);
-}
-
-/// Draws the partition of an administrative operation, sets it in `element`, and returns its id.
-std::size_t draw_partition(broker::Random& random, const FaultPhase& phase, Element& element) {
-    bool const spares_offsets = element.kind == FaultKind::delete_records && !phase.groups.empty();
-    std::size_t const partition = random.below(phase.partitions.size() - (spares_offsets ? 1 : 0));
-    element.partition = static_cast<std::uint32_t>(partition);
-    element.partition_text = phase.partitions[partition];
-    return partition;
-}
-
-/// Returns a fault that prepares for `element` and fires the duration `before` ahead of it. what:
-/// the suffix of the new fault's id.
-Element fault_before(FaultKind kind, std::string_view what, const Element& element,
-                     Duration before) {
-    Element fault;
-    fault.kind = kind;
-    fault.scripted = false;
-    fault.id = fmt::format("{}.{}", element.id, what);
-    fault.trigger.at = std::max(Duration{}, element.trigger.at - before);
-    return fault;
-}
-
-/// Returns a membership change of the same partition just before `element`. The change is still in
-/// progress when `element` fires, so `element` retries until the change is done.
-Element change_before(FaultKind kind, std::string_view what, const Element& element,
-                      Duration before) {
-    Element change = fault_before(kind, what, element, before);
-    change.target = word(TargetKind::one, "one");
-    change.partition = element.partition;
-    change.partition_text = element.partition_text;
-    return change;
-}
-
-/// Adds the membership changes that must precede `element`: no broker can join a partition that all
-/// brokers hold, and only a learner can be promoted.
-void draw_members(ClassStreams& streams, const FaultPhase& phase, Element& element,
-                  std::vector<Element>& plan) {
-    bool const joins =
-        element.kind == FaultKind::add_voter || element.kind == FaultKind::add_learner ||
-        element.kind == FaultKind::replace_voter || element.kind == FaultKind::promote;
-    if (!joins || phase.brokers < 2) {
-        return;
-    }
-    std::size_t const partition = draw_partition(streams.members, phase, element);
-    Duration const step =
-        streams.members.between(tenths(phase.timeout, 2), tenths(phase.timeout, 20));
-    bool const promotes = element.kind == FaultKind::promote;
-    if (phase.replicas[partition] >= phase.brokers) {
-        plan.push_back(
-            change_before(FaultKind::remove_voter, "room", element, promotes ? step * 2 : step));
-    }
-    if (promotes) {
-        plan.push_back(change_before(FaultKind::add_learner, "learner", element, step));
-    }
-}
-
-/// Isolates the leader before two in three leadership transfers and record deletions. The old
-/// leader returns with entries that no other broker has, and then either finds records deleted or
-/// gets the leadership back.
-void draw_isolated_leader(ClassStreams& streams, const FaultPhase& phase, Element& element,
-                          std::vector<Element>& plan) {
-    bool const again = element.kind == FaultKind::transfer_leader;
-    if ((!again && element.kind != FaultKind::delete_records) || phase.brokers < 3 ||
-        streams.absence.below(3) == 0) {
-        return;
-    }
-    std::size_t const partition = draw_partition(streams.absence, phase, element);
-    Duration const before =
-        streams.absence.between(tenths(phase.timeout, 25), tenths(phase.timeout, 60));
-    Duration const rest =
-        streams.absence.between(tenths(phase.timeout, 2), tenths(phase.timeout, 20));
-    Element away = fault_before(FaultKind::partition, "absence", element, before);
-    away.target = word(TargetKind::all, "all");
-    away.lasts = again ? before - rest : before + rest;
-    away.groups = {{role(TargetKind::leader, "leader", partition, phase)},
-                   {word(TargetKind::rest, "rest")}};
-    if (streams.absence.below(4) != 0) {
-        away.groups.front().push_back(word(TargetKind::clients, "clients"));
-    }
-    plan.push_back(std::move(away));
-    if (again) {
-        element.target = role(TargetKind::former_leader, "former_leader", partition, phase);
-    }
-}
-
-/// A swarm never deletes the only topic: it creates another one first.
-void draw_other_topic(ClassStreams& streams, const FaultPhase& phase, const Element& element,
-                      std::vector<Element>& plan) {
-    if (element.kind == FaultKind::delete_topic) {
-        Duration const step =
-            streams.members.between(tenths(phase.timeout, 5), tenths(phase.timeout, 30));
-        plan.push_back(change_before(FaultKind::create_topic, "other", element, step));
-    }
 }
 
 /// Makes `element` wait for a rare probe until `next`, and strike at that broker if it may.
@@ -402,27 +309,27 @@ void aim_at_rare_probe(broker::Random& random, Duration next, const FaultPhase& 
         return;
     }
     element.trigger = std::move(trigger);
-    if (element.target.kind == TargetKind::one && !is_administration(element.kind)) {
-        element.target = word(TargetKind::source, "source");
+    if (element.target.kind == TargetKind::one && !element.kind->has(Trait::asks_leader)) {
+        element.target = plain_target(TargetKind::source);
     }
 }
 
 /// Draws a class of faults that act on single messages, each for a whole window.
-void draw_lasting_class(Draws& draws, const SwarmClass& row, const std::vector<Window>& windows,
+void draw_lasting_class(Draws& draws, FaultKind kind, const std::vector<Window>& windows,
                         const FaultPhase& phase, std::vector<Element>& plan) {
-    std::string const at = "/faults/swarm/" + std::string{name_of(row.kind)};
+    std::string const at = "/faults/swarm/" + std::string{name_of(kind)};
     ClassStreams streams{draws, at};
     Element common;
-    common.kind = row.kind;
+    common.kind = kind;
     common.scripted = false;
-    draw_message_class(streams, row.kind, phase, common);
-    draws.remember(at, row.kind == FaultKind::delay
-                           ? write_duration(common.by.nanoseconds())
-                           : write_probability(common.probability.parts_per_billion));
+    draw_message_class(streams, phase, common);
+    draws.remember(at, kind->placement != Placement::per_message
+                           ? write_duration(common[arg::by].nanoseconds())
+                           : write_probability(common[arg::probability].parts_per_billion));
     std::size_t number = 0;
     for (const Window& window : windows) {
         Element element = common;
-        element.id = drawn_id(row.kind, ++number);
+        element.id = drawn_id(kind, ++number);
         element.trigger.at = window.begin;
         element.lasts = window.end - window.begin;
         draw_links(streams, phase, element);
@@ -455,32 +362,33 @@ std::vector<Duration> draw_times(ClassStreams& streams, Duration mean,
     return times;
 }
 
-void draw_class(Draws& draws, const SwarmClass& row, const SwarmStyle& style,
+void draw_class(Draws& draws, FaultKind kind, const SwarmStyle& style,
                 const std::vector<Window>& windows, const FaultPhase& phase,
                 std::vector<Element>& plan) {
-    std::string const at = "/faults/swarm/" + std::string{name_of(row.kind)};
+    std::string const at = "/faults/swarm/" + std::string{name_of(kind)};
     ClassStreams streams{draws, at};
     std::int64_t const pace =
         style.pace > 100 ? streams.style.log_uniform(100, style.pace) : style.pace;
     bool const is_aimed = std::cmp_less(streams.style.below(100), style.aimed);
     // The mean gap is log-uniform between half and twice the value in the table of classes.
     Duration const mean =
-        tenths(phase.timeout, row.every) * streams.intensity.log_uniform(50, 200) / pace;
+        tenths(phase.timeout, kind->swarm.every) * streams.intensity.log_uniform(50, 200) / pace;
     draws.remember(at + "/every", write_duration(mean.nanoseconds()));
     std::vector<Duration> const times = draw_times(streams, mean, windows);
     for (std::size_t i = 0; i < times.size(); ++i) {
         Element element;
-        element.kind = row.kind;
+        element.kind = kind;
         element.scripted = false;
-        element.id = drawn_id(row.kind, i + 1);
-        arm_or_place(streams.arm, row.kind, times[i], element.trigger);
-        draw_details(streams, row, phase, element);
+        element.id = drawn_id(kind, i + 1);
+        arm_or_place(streams.arm, kind, times[i], element.trigger);
+        draw_details(streams, kind, phase, element, plan);
         if (element.lasts && pace > 100) {
             element.lasts = *element.lasts * 100 / pace;
         }
-        draw_members(streams, phase, element, plan);
-        draw_other_topic(streams, phase, element, plan);
-        draw_isolated_leader(streams, phase, element, plan);
+        if (kind->prepare != nullptr) {
+            SwarmDraw before{streams.before, phase, element, plan};
+            kind->prepare(before);
+        }
         if (is_aimed) {
             Duration const next = i + 1 < times.size() ? times[i + 1] : phase.end;
             aim_at_rare_probe(streams.style, next, phase, element);
@@ -491,6 +399,15 @@ void draw_class(Draws& draws, const SwarmClass& row, const SwarmStyle& style,
 
 }  // namespace
 
+Element& SwarmDraw::add_before(std::string_view kind, std::string_view role, Duration ahead) {
+    return plan.emplace_back(
+        Element{.id = fmt::format("{}.{}", element.id, role),
+                .kind = fault_kind(kind),
+                .trigger = {.at = std::max(Duration{}, element.trigger.at - ahead)},
+                .target = plain_target(TargetKind::one),
+                .scripted = false});
+}
+
 void draw_swarm_faults(Draws& draws, const SwarmStyle& style,
                        const std::vector<RandomFault>& replaced, const FaultPhase& phase,
                        std::vector<Element>& plan) {
@@ -498,19 +415,20 @@ void draw_swarm_faults(Draws& draws, const SwarmStyle& style,
         return;
     }
     std::vector<Window> const windows = draw_windows(draws, phase);
-    std::span<const SwarmClass> const classes = swarm_classes();
-    std::vector<bool> const on =
-        style.kinds > 0 ? draw_few_classes(draws, style.kinds, phase) : draw_classes(draws);
+    std::vector<FaultKind> const classes = swarm_classes(phase);
+    std::vector<bool> const on = style.kinds > 0
+                                     ? draw_few_classes(draws, classes, style.kinds, phase)
+                                     : draw_classes(draws, classes);
     auto const is_replaced = [&](FaultKind kind) {
         return std::any_of(replaced.begin(), replaced.end(),
                            [kind](const RandomFault& fault) { return fault.kind == kind; });
     };
     std::vector<Element> drawn;
     for (std::size_t i = 0; i < classes.size(); ++i) {
-        if (!on[i] || is_replaced(classes[i].kind) || !fits(phase, classes[i].kind)) {
+        if (!on[i] || is_replaced(classes[i]) || !fits(phase, classes[i])) {
             continue;
         }
-        if (classes[i].every == 0) {
+        if (classes[i]->swarm.every == 0) {
             draw_lasting_class(draws, classes[i], windows, phase, drawn);
         } else {
             draw_class(draws, classes[i], style, windows, phase, drawn);

@@ -2,7 +2,7 @@
 #include "scenarios/src/draw/vary.h"
 
 #include "broker_core/base/hash.h"
-#include "faults/kinds.h"
+#include "faults/fault_type.h"
 
 #include <fmt/format.h>
 
@@ -17,7 +17,7 @@ namespace {
 void replace_future(std::vector<Element>& plan, Duration moment, std::vector<Element> others,
                     std::size_t number) {
     auto const is_later = [moment](const Element& element) {
-        return !element.scripted && element.trigger.earliest() - element.age > moment;
+        return !element.scripted && element.trigger.earliest() - element[arg::age] > moment;
     };
     std::erase_if(plan, is_later);
     for (Element& element : others) {

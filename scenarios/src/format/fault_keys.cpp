@@ -5,17 +5,18 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <ranges>
 
 namespace brokersim::key_tables {
 namespace {
 
 void read_random_faults(Reading& in, FaultSpec& faults) {
     Reading kinds = in.inner(in.object("random", "faults.random"));
-    for (const KindRules& rules : kind_rules()) {
-        if (rules.placement != Placement::never && kinds.has(name_of(rules.kind))) {
-            kinds.rules = &rules;
-            faults.random.push_back({.kind = rules.kind});
-            read_inner(kinds, name_of(rules.kind), random_keys, faults.random.back());
+    for (FaultKind const kind : fault_kinds()) {
+        if (kind->placement != Placement::never && kinds.has(kind->name)) {
+            kinds.rules = &*kind;
+            faults.random.emplace_back().kind = kind;
+            read_inner(kinds, kind->name, random_keys, faults.random.back());
         }
     }
 }
@@ -80,10 +81,16 @@ constexpr Key<FaultLimits> limit_rows[] = {
 
 void refuse_key(Reading& in, std::string_view name) {
     if (in.has(name)) {
-        in.error(name, "SCN224",
-                 fmt::format("{} does not support \"{}\"", name_of(in.rules->kind), name),
+        in.error(name, "SCN224", fmt::format("{} does not support \"{}\"", in.rules->name, name),
                  "remove the key");
     }
+}
+
+/// An argument as a key of its kind's "args". path: receives the text that the result points to.
+KeyOptions key_of(const ArgumentRow& argument, std::string& path) {
+    path = argument.distribution ? fmt::format("args/{}", argument.key) : "";
+    return {argument, argument.is_written_if_default ? Omit::never : Omit::if_default, false,
+            Pass::usual, path};
 }
 
 }  // namespace
@@ -92,10 +99,10 @@ constexpr Table<FaultSpec> fault_keys{"faults", faults_rows};
 constexpr Table<FaultLimits> limit_keys{"faults.limits", limit_rows};
 
 void refuse_unsupported_keys(Reading& in) {
-    if (!in.rules->lasts) {
+    if (!in.rules->has(Trait::lasts)) {
         refuse_key(in, "for");
     }
-    if (!in.rules->topology) {
+    if (!in.rules->has(Trait::topology)) {
         refuse_key(in, "topology");
         refuse_key(in, "direction");
     }
@@ -112,13 +119,13 @@ void check_target(Reading& in, const Target& aim, const Span& span, const std::s
             : aim.kind == TargetKind::same || (aim.kind != TargetKind::rest &&
                                                (use == TargetUse::clients) == names_clients(aim));
     if (use == TargetUse::none || !fits) {
-        in.findings().error(
-            span, pointer, "SCN224",
-            fmt::format("{} cannot target \"{}\"", name_of(in.rules->kind), aim.text),
-            use == TargetUse::none      ? "remove the target"
-            : use == TargetUse::clients ? "write \"clients\" or \"client(p1)\""
-            : use == TargetUse::members ? "write \"member(billing)\" or \"members(billing)\""
-                                        : "name brokers, such as \"n1\"");
+        in.findings().error(span, pointer, "SCN224",
+                            fmt::format("{} cannot target \"{}\"", in.rules->name, aim.text),
+                            use == TargetUse::none      ? "remove the target"
+                            : use == TargetUse::clients ? "write \"clients\" or \"client(p1)\""
+                            : use == TargetUse::members
+                                ? "write \"member(billing)\" or \"members(billing)\""
+                                : "name brokers, such as \"n1\"");
     }
 }
 
@@ -134,7 +141,7 @@ void read_only(Reading& in, Element& element) {
     if (in.rules == nullptr) {
         return;
     }
-    std::uint32_t const struck = words_struck_by(in.rules->kind);
+    std::uint32_t const struck = in.rules->messages;
     if (struck == 0) {
         refuse_key(in, "only");
         return;
@@ -151,7 +158,7 @@ void read_only(Reading& in, Element& element) {
         if ((struck & bit) == 0) {
             std::optional<std::string> const near = nearest(message, candidates);
             in.error("only", at == message_words.end() ? "SCN011" : "SCN224",
-                     fmt::format("{} does not affect messages of kind {}", name_of(in.rules->kind),
+                     fmt::format("{} does not affect messages of kind {}", in.rules->name,
                                  json_quoted(message)),
                      near ? fmt::format("did you mean \"{}\"?", *near) : "");
             element.only = 0;
@@ -169,6 +176,70 @@ std::string write_only(const Writing& /*out*/, const Element& element) {
         }
     }
     return as_list(messages);
+}
+
+void read_arguments(Reading& outer, Element& element) {
+    if (outer.rules == nullptr || outer.rules->args.empty()) {
+        return;
+    }
+    Reading in = outer.inner(outer.object("args", "args"));
+    for (const ArgumentRow& argument : in.rules->args) {
+        std::string path;
+        KeyOptions const row = key_of(argument, path);
+        in.row = &row;
+        if (argument.type != text) {
+            if (std::optional<std::int64_t> const number = read_number(in)) {
+                element.set(row.key, *number);
+            }
+        } else if (std::optional<std::string> name = in.text(row.key)) {
+            std::optional<std::int64_t> const id =
+                argument.is_partition ? read_partition(in.findings(), *in.value_of(row.key),
+                                                       in.pointer(row.key), *in.topics)
+                                      : std::nullopt;
+            element.set(row.key, id.value_or(argument.initial), std::move(*name));
+        }
+    }
+    const JsonValue* const given = outer.value_of("args");
+    for (const JsonMember& member :
+         given != nullptr ? std::span{given->members} : std::span<const JsonMember>{}) {
+        if (member.key != "comment" && find_key("args", member.key) != nullptr &&
+            in.rules->argument(member.key) == nullptr) {
+            in.error(
+                member.key, "SCN224",
+                fmt::format("{} has no argument \"{}\"", in.rules->name, member.key),
+                fmt::format(
+                    "its arguments are: {}",
+                    fmt::join(in.rules->args | std::views::transform(&ArgumentRow::key), " ")));
+        }
+    }
+}
+
+void need_argument(Reading& in) {
+    const JsonValue* const given = in.value_of("args");
+    for (const ArgumentRow& row : in.rules->args) {
+        if (!row.example.empty() && !in.findings().broken(in.pointer("args")) &&
+            (given == nullptr || given->find(row.key) == nullptr)) {
+            in.error("args", "SCN013",
+                     fmt::format("argument \"{}\" is missing: {}", row.key, row.text),
+                     fmt::format(R"(write "args": {{"{}": {}}})", row.key, row.example));
+        }
+    }
+}
+
+std::string write_arguments(const Writing& outer, const Element& element) {
+    std::vector<std::string> members;
+    for (const ArgumentRow& argument : element.kind->args) {
+        std::string path;
+        KeyOptions const row = key_of(argument, path);
+        Writing out = outer;
+        out.row = &row;
+        if (argument.type == text) {
+            add_member(members, out, write_field(out, std::string{element.text(argument)}));
+        } else if (element.number(argument) >= row.low) {
+            add_member(members, out, write_number(out, element.number(argument)));
+        }
+    }
+    return members.empty() ? "" : as_object(members);
 }
 
 }  // namespace brokersim::key_tables

@@ -80,7 +80,7 @@ std::string write_system(const Writing& /*out*/, const Scenario& scenario) {
 void read_knobs(Reading& in, TuningSpec& tuning) {
     for (const KeyRow* const knob : keys_of("tuning")) {
         if (std::optional<Distribution> value =
-                knob->distribution ? in.distribution(knob->key) : std::nullopt) {
+                knob->distribution ? in.distribution(*knob) : std::nullopt) {
             tuning.knobs.push_back({std::string{knob->key}, std::move(*value)});
         }
     }

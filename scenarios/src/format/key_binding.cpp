@@ -8,26 +8,26 @@
 namespace brokersim::key_tables {
 
 std::optional<std::int64_t> read_number(Reading& in) {
-    if (!in.row->field) {
-        return in.number(in.key());
+    if (in.row->path.empty()) {
+        return in.number(*in.row);
     }
-    std::optional<Distribution> value = in.distribution(in.key());
+    std::optional<Distribution> value = in.distribution(*in.row);
     if (!value) {
         return std::nullopt;
     }
     std::int64_t const smallest = value->smallest();
     if (value->kind() != Distribution::Kind::fixed) {
-        in.drawn->push_back({*in.row->field, std::move(*value)});
+        in.drawn->push_back({std::string{in.row->path}, *in.row, std::move(*value)});
     }
     return smallest;
 }
 
 void read_field(Reading& in, Distribution& field) {
-    field = in.distribution(in.key()).value_or(field);
+    field = in.distribution(*in.row).value_or(field);
 }
 
 void read_field(Reading& in, std::optional<Distribution>& field) {
-    field = in.distribution(in.key());
+    field = in.distribution(*in.row);
 }
 
 void read_field(Reading& in, std::string& field) {
@@ -45,11 +45,8 @@ void read_field(Reading& in, std::optional<Target>& field) {
 }
 
 std::string write_number(const Writing& out, std::int64_t number) {
-    if (out.row->omit == Omit::if_below_range && number < out.row->low) {
-        return "";
-    }
     for (const DrawnField& one : out.drawn) {
-        if (one.field == out.row->field) {
+        if (one.path == out.row->path) {
             return write_field(out, one.value);
         }
     }

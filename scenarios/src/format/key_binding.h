@@ -11,7 +11,7 @@
 // names functions of its own with `read_by` and `written_by`.
 #pragma once
 
-#include "faults/kinds.h"
+#include "faults/fault_type.h"
 #include "scenarios/src/format/object_reader.h"
 #include "scenarios/src/format/scenario.h"
 
@@ -31,9 +31,8 @@ enum class Form : std::uint8_t { resolved, hashed };
 /// When the writer leaves a key out, although its field has a value.
 enum class Omit : std::uint8_t {
     never,
-    from_hash,       // the key does not affect a run
-    if_default,      // in both forms: for new arguments of faults, which stored plans contain
-    if_below_range,  // in both forms: such a value means that the key was not given
+    from_hash,   // the key does not affect a run
+    if_default,  // in both forms: for a new key, which must not change the hashes of old files
 };
 
 /// The stage in which a run draws a key. It changes no value, only the order in reports.
@@ -44,8 +43,8 @@ struct KeyOptions : KeyRow {
     Omit omit = Omit::never;
     bool last = false;  // written after the other keys of its object
     Pass pass = Pass::usual;
-    /// The field of a fault or step for which this key may give a distribution.
-    std::optional<ElementField> field;
+    /// DrawnField::path, if this key of a fault or step may give a distribution.
+    std::string_view path;
     /// Identifies (by its type_tag) the part of the RunConfig that receives the drawn value.
     const void* config_type = nullptr;
 };
@@ -57,7 +56,7 @@ inline constexpr char type_tag = 0;
 struct Reading : ObjectReader {
     const std::vector<TopicSpec>* topics = nullptr;  // the topics read so far
     std::vector<DrawnField>* drawn = nullptr;  // receives the distributions of a fault or step
-    const KindRules* rules = nullptr;          // the kind of the enclosing fault, if known
+    const FaultType* rules = nullptr;          // the kind of the enclosing fault, if known
     const KeyOptions* row = nullptr;           // the current key
 
     [[nodiscard]] std::string_view key() const { return row->key; }
@@ -110,7 +109,7 @@ struct Key : KeyOptions {
     constexpr Key& omitted(Omit when) { omit = when; return *this; }
     constexpr Key& drawn(Pass when) { pass = when; return *this; }
     /// Allows a distribution for a number of a fault or step; each use draws from it.
-    constexpr Key& drawn_as(ElementField name) { field = name; distribution = true; return *this; }
+    constexpr Key& drawn_as(std::string_view at) { path = at; distribution = true; return *this; }
     // clang-format on
 };
 

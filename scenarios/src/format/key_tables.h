@@ -35,8 +35,6 @@ extern const Table<Element> script_keys;
 extern const Table<RandomFault> random_keys;
 // trigger_keys.cpp
 extern const Table<Trigger> when_keys, arm_keys;
-// argument_keys.cpp
-extern const Table<Element> argument_keys;
 // run_keys.cpp
 extern const Table<RunSpec> run_keys, seed_keys;
 extern const Table<ExpectSpec> expect_keys, share_keys;
@@ -50,19 +48,6 @@ std::optional<Trigger> read_trigger(Reading& in, Arming arming);
 
 /// Reports SCN229 if `event` is a string that names neither a probe nor an event of the simulation.
 void check_event(Findings& findings, const JsonValue& event, const std::string& pointer);
-
-/// Reads and writes the key "partition" of a Trigger or an Element.
-template <class Spec>
-void read_partition_key(Reading& in, Spec& spec) {
-    if (const JsonValue* const value = in.value_of("partition")) {
-        spec.partition = read_partition(in.findings(), *value, in.pointer("partition"), *in.topics);
-        spec.partition_text = in.text("partition").value_or("");
-    }
-}
-template <class Spec>
-std::string write_partition_key(const Writing& /*out*/, const Spec& spec) {
-    return spec.partition ? json_quoted(spec.partition_text) : "";
-}
 
 /// Reports the keys of a fault that its kind does not support (SCN224).
 void refuse_unsupported_keys(Reading& in);
@@ -84,7 +69,7 @@ void read_arguments(Reading& in, Element& element);
 /// Reports a missing argument without which this kind of fault would have no effect (SCN013).
 void need_argument(Reading& in);
 /// Returns the object of "args", or "" if no argument is to be written.
-std::string write_arguments(const Writing& out, FaultKind kind, const Element& element);
+std::string write_arguments(const Writing& out, const Element& element);
 
 /// The error for a word that names no planted bug.
 std::optional<ValueError> unknown_bug(const std::string& bug);

@@ -29,25 +29,23 @@ void add_keys(std::vector<KeyRow>& rows, const key_tables::Table<Spec>& table) {
     add_comment_key(rows, table.place);
 }
 
-/// "faults.random" has a key for each kind that can be random. The common kinds come first.
-void add_random_kinds(std::vector<KeyRow>& rows) {
-    KeyRow const common{.words =
-                            "crash shutdown pause partition drop duplicate reorder delay reset "
-                            "disk_stall slow_disk sync_error write_error file_error "
-                            "read_error short_write short_read disk_full"};
-    std::vector<std::string_view> kinds = words_of(common);
-    for (const KindRules& rules : kind_rules()) {
-        if (rules.placement != Placement::never && !has_word(common.words, name_of(rules.kind))) {
-            kinds.push_back(name_of(rules.kind));
+/// Adds the keys that come from the descriptors of faults: those of "args", or of "faults.random".
+/// An argument has a row for each of its meanings.
+void add_keys_of_kinds(std::vector<KeyRow>& rows, std::string_view place) {
+    auto const first = std::ssize(rows);
+    for (FaultKind const kind : fault_kinds()) {
+        if (place != "args" && kind->placement != Placement::never) {
+            rows.push_back(
+                {.place = place, .key = kind->name, .type = ValueType::object, .text = kind->text});
+        }
+        for (const KeyRow& row : kind->args) {
+            if (place == "args" &&
+                !std::ranges::contains(rows.begin() + first, rows.end(), row.text, &KeyRow::text)) {
+                rows.push_back(row);
+            }
         }
     }
-    for (std::string_view const kind : kinds) {
-        rows.push_back({.place = "faults.random",
-                        .key = kind,
-                        .type = ValueType::object,
-                        .text = "random faults of this kind"});
-    }
-    add_comment_key(rows, "faults.random");
+    add_comment_key(rows, place);
 }
 
 std::vector<KeyRow> join_tables() {
@@ -56,8 +54,9 @@ std::vector<KeyRow> join_tables() {
     auto const add = [&rows](const auto&... tables) { (add_keys(rows, tables), ...); };
     add(file_keys, cluster_keys, topic_keys, network_keys, disk_keys, clock_keys, start_keys);
     add(workload_keys, step_keys, tuning_keys);
-    add(fault_keys, script_keys, when_keys, arm_keys, argument_keys);
-    add_random_kinds(rows);
+    add(fault_keys, script_keys, when_keys, arm_keys);
+    add_keys_of_kinds(rows, "args");
+    add_keys_of_kinds(rows, "faults.random");
     add(random_keys, limit_keys, run_keys, seed_keys, expect_keys, share_keys, regression_keys);
     add(distribution_keys, exponential_keys);
     return rows;
@@ -82,6 +81,18 @@ const KeyRow* find_key(std::string_view place, std::string_view key) {
     }();
     if (auto const found = rows.find({key, place}); found != rows.end()) {
         return found->second;
+    }
+    if (place == "args" || place == "faults.random") {
+        // A system may add kinds after the table was made.
+        static constexpr KeyRow random_kind{.type = ValueType::object};
+        for (FaultKind const kind : fault_kinds()) {
+            if (place == "args" && kind->argument(key) != nullptr) {
+                return kind->argument(key);
+            }
+            if (place != "args" && kind->name == key && kind->placement != Placement::never) {
+                return &random_kind;
+            }
+        }
     }
     if (place != "tuning") {
         return nullptr;
@@ -125,6 +136,17 @@ std::vector<std::string_view> words_of(const KeyRow& row) {
         left.remove_prefix(std::min(end + 1, left.size()));
     }
     return words;
+}
+
+bool has_word(std::string_view list, std::string_view word) {
+    while (!list.empty()) {
+        std::size_t const end = std::min(list.find(' '), list.size());
+        if (list.substr(0, end) == word) {
+            return true;
+        }
+        list.remove_prefix(std::min(end + 1, list.size()));
+    }
+    return false;
 }
 
 std::string_view describe(ValueType type) {

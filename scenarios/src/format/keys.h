@@ -5,6 +5,9 @@
 // place is an object of the format, written as a key path: "cluster.topics[]".
 #pragma once
 
+#include "broker_core/base/random.h"
+#include "broker_core/base/time.h"
+
 #include <cstdint>
 #include <span>
 #include <string>
@@ -47,6 +50,27 @@ struct KeyRow {
     std::string_view text;  // the meaning of the key, for the documentation
 };
 
+/// Convert between the number of a value and the field that holds it: an integer, a bool, an enum,
+/// a Duration or a Probability.
+template <class Field>
+constexpr Field from_number(std::int64_t value) {
+    return static_cast<Field>(value);
+}
+template <>
+constexpr broker::Probability from_number(std::int64_t value) {
+    return {static_cast<std::uint32_t>(value)};
+}
+template <class Field>
+constexpr std::int64_t to_number(Field value) {
+    return static_cast<std::int64_t>(value);
+}
+constexpr std::int64_t to_number(broker::Duration value) {
+    return value.nanoseconds();
+}
+constexpr std::int64_t to_number(broker::Probability value) {
+    return value.parts_per_billion;
+}
+
 /// All rows, in the order in which `scenario fmt` writes the keys; the rows of one place are
 /// adjacent.
 std::span<const KeyRow> key_table();
@@ -59,6 +83,9 @@ std::vector<KeyRow const*> keys_of(std::string_view place);
 
 /// The allowed words of a row.
 std::vector<std::string_view> words_of(const KeyRow& row);
+
+/// Whether `list`, words separated by blanks, contains `word`.
+bool has_word(std::string_view list, std::string_view word);
 
 /// Describes the values of a type, with an example: `a duration such as "250ms"`.
 std::string_view describe(ValueType type);

@@ -1,6 +1,7 @@
 // Breaks a tree into lines and sorts its keys in the order of the table of keys.
 #include "scenarios/src/format/layout.h"
 
+#include "faults/fault_type.h"
 #include "scenarios/src/format/keys.h"
 #include "scenarios/src/syntax/comments.h"
 
@@ -131,18 +132,14 @@ std::string place_below(std::string_view place, std::string_view key) {
 }
 
 /// Unknown keys come last, in their written order.
-std::size_t rank_of(std::string_view place, std::string_view key) {
-    if (place.empty()) {
-        std::size_t rank = 0;
-        for (const KeyRow& row : key_table()) {
-            if (row.place.empty()) {
-                if (row.key == key) {
-                    return rank;
-                }
-                ++rank;
-            }
-        }
-        return rank;
+std::size_t rank_of(std::string_view place, std::string_view key, std::string_view kind) {
+    if (place == "args") {
+        std::optional<FaultKind> const known = fault_kind_named(kind);
+        const ArgumentRow* const row = known ? (*known)->argument(key) : nullptr;
+        return row != nullptr ? static_cast<std::size_t>(row - (*known)->args.data()) : SIZE_MAX;
+    }
+    if (place == "faults.random" && key != "comment") {
+        return 0;  // kinds stay in their written order
     }
     std::vector<KeyRow const*> const rows = keys_of(place);
     auto const found =
@@ -150,7 +147,9 @@ std::size_t rank_of(std::string_view place, std::string_view key) {
     return static_cast<std::size_t>(found - rows.begin());
 }
 
-void sort_object(JsonValue& value, const std::string& place, bool known) {
+/// kind: the kind of the fault that the value belongs to, if any.
+void sort_object(JsonValue& value, const std::string& place, bool known,
+                 const std::string& kind = {}) {
     if (value.is(JsonValue::Kind::list)) {
         for (JsonValue& item : value.items) {
             sort_object(item, place, known);
@@ -162,11 +161,15 @@ void sort_object(JsonValue& value, const std::string& place, bool known) {
     }
     std::stable_sort(value.members.begin(), value.members.end(),
                      [&](const JsonMember& a, const JsonMember& b) {
-                         return rank_of(place, a.key) < rank_of(place, b.key);
+                         return rank_of(place, a.key, kind) < rank_of(place, b.key, kind);
                      });
     for (JsonMember& member : value.members) {
         std::string const below = place_below(place, member.key);
-        sort_object(member.value, below, !below.empty());
+        const JsonMember* const does = value.find("do");
+        sort_object(member.value, below, !below.empty(),
+                    place == "faults.random" ? member.key
+                    : does != nullptr        ? does->value.text
+                                             : kind);
     }
 }
 

@@ -168,19 +168,15 @@ std::optional<std::int64_t> ObjectReader::scalar(const KeyRow& row, const JsonVa
     return std::nullopt;
 }
 
-std::optional<std::int64_t> ObjectReader::number(std::string_view key) {
-    const JsonValue* const value = value_of(key);
-    const KeyRow* const row = find_key(place_, key);
-    CHECK(row != nullptr);
-    return value == nullptr ? std::nullopt : scalar(*row, *value, pointer(key));
+std::optional<std::int64_t> ObjectReader::number(const KeyRow& row) {
+    const JsonValue* const value = value_of(row.key);
+    return value == nullptr ? std::nullopt : scalar(row, *value, pointer(row.key));
 }
 
-std::optional<Distribution> ObjectReader::distribution(std::string_view key) {
-    const JsonValue* const value = value_of(key);
-    const KeyRow* const row = find_key(place_, key);
-    CHECK(row != nullptr);
-    CHECK(row->distribution);
-    return value == nullptr ? std::nullopt : read_distribution(*row, *value, pointer(key));
+std::optional<Distribution> ObjectReader::distribution(const KeyRow& row) {
+    const JsonValue* const value = value_of(row.key);
+    CHECK(row.distribution);
+    return value == nullptr ? std::nullopt : read_distribution(row, *value, pointer(row.key));
 }
 
 std::optional<std::string> ObjectReader::text(std::string_view key) {

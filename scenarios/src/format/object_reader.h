@@ -39,9 +39,9 @@ public:
 
     /// The value of a key as a number; nullopt if the key is absent or its value is wrong
     /// (reported).
-    std::optional<std::int64_t> number(std::string_view key);
+    std::optional<std::int64_t> number(const KeyRow& row);
     /// The value of a key that allows a distribution; nullopt as for number().
-    std::optional<Distribution> distribution(std::string_view key);
+    std::optional<Distribution> distribution(const KeyRow& row);
     std::optional<std::string> text(std::string_view key);
     std::vector<std::string> texts(std::string_view key);
     /// The object at `key`, read according to `place`; empty if absent.

@@ -12,11 +12,19 @@
 namespace brokersim {
 namespace {
 
-// Faults after which a broker recovers from its disk.
-constexpr std::string_view restarts =
-    "crash shutdown all_down start_order rolling_restart crash_loop sync_error write_error "
-    "read_error disk_full bit_rot sector_error misdirected_write read_flip misdirected_read "
-    "lost_write stale_read stale_image wipe replace start_conflict file_error lost_file cut_file";
+/// The kinds after which a broker may recover from its disk.
+std::string_view restarts() {
+    static std::string const names = [] {
+        std::string all;
+        for (FaultKind const kind : fault_kinds()) {
+            if (kind->downs != Downs::none) {
+                all.append(all.empty() ? "" : " ").append(kind->name);
+            }
+        }
+        return all;
+    }();
+    return names;
+}
 
 // The rules of a property name it in reports/terms/rule_table.h.
 const PropertyRow without_rules[] = {
@@ -60,7 +68,7 @@ const PropertyRow without_rules[] = {
     {"recovery_sound",
      {},
      false,
-     restarts,
+     "restarts",
      "a restart finds everything the broker confirmed, and nothing that was truncated"},
     {"operations_safe",
      {},
@@ -137,12 +145,14 @@ const PropertyRow without_rules[] = {
 constexpr std::pair<std::string_view, std::string_view> rules[] = {
 #define JUDGE_RULE(id, kind, properties, ...) {id, " " properties " "},
 #define RULE(name, id, kind, properties, ...) {id, " " properties " "},
+#include "faults/fault_type.h"
 #include "reports/terms/rule_table.h"
 };
 
 std::vector<PropertyRow> with_rules() {
     std::vector<PropertyRow> rows{std::begin(without_rules), std::end(without_rules)};
     for (PropertyRow& row : rows) {
+        row.threats = row.threats == "restarts" ? restarts() : row.threats;
         for (const auto& [id, properties] : rules) {
             if (properties.find(" " + std::string{row.name} + " ") != std::string_view::npos) {
                 row.ids.push_back(id);
@@ -249,6 +259,10 @@ std::optional<std::string_view> threats_of(std::string_view name) {
         }
     }
     return std::nullopt;
+}
+
+bool threatens(FaultKind kind, std::string_view threats) {
+    return !kind->has(Trait::undoes) && (threats.empty() || has_word(threats, kind->name));
 }
 
 std::vector<std::string_view> ids_of_property(std::string_view name) {

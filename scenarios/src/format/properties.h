@@ -1,6 +1,8 @@
 // The names that "expect" accepts: properties, their check ids, anomalies, probes and notes.
 #pragma once
 
+#include "faults/fault.h"
+
 #include <optional>
 #include <span>
 #include <string_view>
@@ -33,6 +35,9 @@ bool is_invariant(std::string_view id);
 /// The kinds of faults that can violate a property or a check id, as in PropertyRow::threats.
 /// Nothing for a group or an unknown name.
 std::optional<std::string_view> threats_of(std::string_view name);
+
+/// Whether faults of this kind can violate a property with these PropertyRow::threats.
+bool threatens(FaultKind kind, std::string_view threats);
 
 /// Anomaly codes of the judge, such as LOST_ACKED, in the order of its rules.
 std::span<const std::string_view> anomaly_codes();

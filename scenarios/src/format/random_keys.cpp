@@ -23,7 +23,7 @@ void each_value(Reading& in, Read read) {
 }
 
 bool is_per_message(const Writing& /*out*/, const RandomFault& fault) {
-    return rules_of(fault.kind).placement == Placement::per_message;
+    return fault.kind->placement == Placement::per_message;
 }
 
 void check_awaited_events(Reading& in, RandomFault& /*fault*/) {
@@ -34,7 +34,7 @@ void check_awaited_events(Reading& in, RandomFault& /*fault*/) {
     if (in.has("events") && in.rules->placement == Placement::per_message) {
         in.error("events", "SCN224",
                  fmt::format("a random {} lasts from the start and cannot wait for events",
-                             name_of(in.rules->kind)),
+                             in.rules->name),
                  R"(write it in faults.script, with "when")");
     } else if (in.has("after") && !in.has("events")) {
         in.error("after", "SCN224", R"("after" is the delay after an event)",
@@ -56,7 +56,7 @@ std::string write_random_targets(const Writing& /*out*/, const RandomFault& faul
 }
 
 void read_random_shapes(Reading& in, RandomFault& fault) {
-    if (!in.rules->topology) {
+    if (!in.rules->has(Trait::topology)) {
         return;
     }
     each_value(in, [&](const JsonValue& item, const std::string& at) {
@@ -90,29 +90,16 @@ void read_random_direction(Reading& in, RandomFault& fault) {
 
 std::string write_random_direction(const Writing& out, const RandomFault& fault) {
     std::int64_t const direction = fault.any_direction ? any_direction : to_number(fault.direction);
-    return rules_of(fault.kind).topology ? write_number(out, direction) : "";
-}
-
-void read_random_only(Reading& in, RandomFault& fault) {
-    read_only(in, fault.arguments);
-}
-
-std::string write_random_only(const Writing& out, const RandomFault& fault) {
-    return write_only(out, fault.arguments);
-}
-
-void read_random_arguments(Reading& in, RandomFault& fault) {
-    read_arguments(in, fault.arguments);
+    return fault.kind->has(Trait::topology) ? write_number(out, direction) : "";
 }
 
 /// The key "probability" of a random fault replaces the argument of that name.
 std::string write_random_arguments(const Writing& out, const RandomFault& fault) {
-    if (is_per_message(out, fault) && !has_word(rules_of(fault.kind).args, "by")) {
-        return "";
-    }
-    Element arguments = fault.arguments;
-    arguments.probability = Probability{1'000'000'000};
-    return write_arguments(out, fault.kind, arguments);
+    Element arguments = fault;
+    arguments.set(arg::probability, arg::always);
+    return is_per_message(out, fault) && fault.kind->args.size() == 1
+               ? ""
+               : write_arguments(out, arguments);
 }
 
 /// Checks that a random fault has "probability" if its kind acts per message, and "every"
@@ -151,7 +138,7 @@ constexpr Key<RandomFault> random_rows[] = {
         .checked_by(check_awaited_events),
     key<&RandomFault::after>("after", duration, "with events: delay after the event; default: none")
         .range(0, 24 * hour),
-    key<&RandomFault::lasts>("for", duration, "duration of each fault").range(0, 24 * hour),
+    key<&RandomFault::length>("for", duration, "duration of each fault").range(0, 24 * hour),
     key<RandomFault>("target", any,
         "brokers or clients that the fault affects; one of a list is drawn")
         .read_by(read_random_targets).written_by(write_random_targets),
@@ -162,9 +149,11 @@ constexpr Key<RandomFault> random_rows[] = {
         .written_by(write_random_direction),
     key<RandomFault>("only", texts, "message faults: affect only these kinds of messages")
         .of("votes appends append_replies heartbeats snapshot_chunks produce fetch responses")
-        .read_by(read_random_only).written_by(write_random_only),
+        .read_by([](Reading& in, RandomFault& fault) { read_only(in, fault); })
+        .written_by([](const Writing& out, const RandomFault& f) { return write_only(out, f); }),
     key<RandomFault>("args", object, "arguments of this kind of fault")
-        .read_by(read_random_arguments).written_by(write_random_arguments),
+        .read_by([](Reading& in, RandomFault& fault) { read_arguments(in, fault); })
+        .written_by(write_random_arguments),
 };
 // clang-format on
 

@@ -5,7 +5,7 @@
 #include "broker_core/base/tuning.h"
 #include "broker_core/broker/topics.h"
 #include "faults/disk_profile.h"
-#include "faults/fault.h"
+#include "faults/fault_type.h"
 #include "scenarios/src/format/scenario.h"
 
 #include <algorithm>
@@ -190,7 +190,9 @@ bool deletes_records(const RunConfig& config);
 /// Whether some broker is to run the previous version.
 inline bool needs_previous_version(const RunConfig& config) {
     return config.version == BrokerVersion::previous ||
-           std::ranges::count(config.plan, BrokerVersion::previous, &Element::version) > 0;
+           std::ranges::any_of(config.plan, [](const Element& element) {
+               return element[arg::version] == BrokerVersion::previous;
+           });
 }
 
 }  // namespace brokersim

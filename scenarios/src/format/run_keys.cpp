@@ -180,7 +180,8 @@ constexpr Key<ExpectSpec> share_rows[] = {
     key<&ExpectSpec::in_seeds_at_least_ppb>("at_least", probability, "minimum share of the seeds")
         .range(0, 1'000'000'000).needed(),
     key<&ExpectSpec::in_seeds_of>("of", integer, "number of seeds, used without --seeds")
-        .range(1, 1'000'000'000).omitted(Omit::if_below_range),
+        .range(1, 1'000'000'000)
+        .written_if([](const Writing&, const ExpectSpec& spec) { return spec.in_seeds_of > 0; }),
 };
 
 constexpr Key<Regression> regression_rows[] = {

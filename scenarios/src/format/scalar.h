@@ -2,8 +2,6 @@
 // probabilities, words.
 #pragma once
 
-#include "broker_core/base/random.h"
-#include "broker_core/base/time.h"
 #include "scenarios/src/format/keys.h"
 #include "scenarios/src/syntax/json_reader.h"
 
@@ -33,26 +31,5 @@ std::string write_scalar(const KeyRow& row, std::int64_t value);
 std::string write_duration(std::int64_t nanoseconds);
 std::string write_size(std::int64_t bytes);
 std::string write_probability(std::int64_t parts_per_billion);
-
-/// Convert between the number of a value and the field that holds it: an integer, a bool, an enum,
-/// a Duration or a Probability.
-template <class Field>
-constexpr Field from_number(std::int64_t value) {
-    return static_cast<Field>(value);
-}
-template <>
-constexpr broker::Probability from_number(std::int64_t value) {
-    return {static_cast<std::uint32_t>(value)};
-}
-template <class Field>
-constexpr std::int64_t to_number(Field value) {
-    return static_cast<std::int64_t>(value);
-}
-constexpr std::int64_t to_number(broker::Duration value) {
-    return value.nanoseconds();
-}
-constexpr std::int64_t to_number(broker::Probability value) {
-    return value.parts_per_billion;
-}
 
 }  // namespace brokersim

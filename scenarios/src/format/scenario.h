@@ -10,7 +10,6 @@
 #include "scenarios/src/format/value.h"
 #include "scenarios/src/format/variation.h"
 
-#include <array>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -24,18 +23,10 @@ namespace sys {
 struct Description;
 }
 
-/// A field of a fault, or of a step's trigger, that a file can give as a distribution.
-enum class ElementField : std::uint8_t { at, not_before, after, lasts, grace, by, factor };
-
-/// The path of the field within its element: "for", "when/after", "args/by".
-constexpr std::string_view path_of(ElementField field) {
-    constexpr std::array<std::string_view, 7> paths = {
-        "at", "when/not_before", "when/after", "for", "args/grace", "args/by", "args/factor"};
-    return paths[static_cast<std::size_t>(field)];
-}
-
+/// A number of a fault, or of a step's trigger, that the file gives as a distribution.
 struct DrawnField {
-    ElementField field = ElementField::at;
+    std::string path;  // within its fault or step: "for", "when/after", "args/by"
+    KeyRow row;
     Distribution value;
 };
 
@@ -212,23 +203,6 @@ struct TuningSpec {
     std::vector<Knob> knobs;
 };
 
-/// Random faults of one kind.
-struct RandomFault {
-    FaultKind kind = FaultKind::crash;
-    Probability enabled{1'000'000'000};  // probability that a seed has this kind
-    std::optional<Distribution> every;   // time between two faults; none for message faults
-    Probability probability;             // per message, for drop, duplicate, reorder
-    std::optional<Distribution> lasts;
-    std::vector<Target> targets;  // each fault draws one target
-    std::vector<Shape> shapes;    // each network partition draws one shape
-    Direction direction = Direction::both;
-    bool any_direction = false;         // each fault draws its direction
-    Element arguments;                  // holds the values of "args" and "only"
-    std::vector<DrawnField> drawn;      // arguments that each fault draws anew
-    std::vector<std::string> events;    // each fault draws one event and waits for it
-    std::optional<Distribution> after;  // delay between that event and the fault
-};
-
 /// A scripted fault. A field given as a distribution holds its smallest value until a run draws it.
 struct ScriptElement : Element {
     ScriptElement() = default;
@@ -236,6 +210,19 @@ struct ScriptElement : Element {
     ScriptElement(Element element) : Element{std::move(element)} {}
 
     std::vector<DrawnField> drawn;
+};
+
+/// Random faults of one kind. The element has what they share: kind, direction, "only" and "args".
+struct RandomFault : ScriptElement {
+    Probability enabled{1'000'000'000};  // probability that a seed has this kind
+    std::optional<Distribution> every;   // time between two faults; none for message faults
+    Probability probability;             // per message, for drop, duplicate, reorder
+    std::optional<Distribution> length;
+    std::vector<Target> targets;        // each fault draws one target
+    std::vector<Shape> shapes;          // each network partition draws one shape
+    bool any_direction = false;         // each fault draws its direction
+    std::vector<std::string> events;    // each fault draws one event and waits for it
+    std::optional<Distribution> after;  // delay between that event and the fault
 };
 
 /// strict: never more damage at once than a correct broker survives. beyond: more, on purpose; loss

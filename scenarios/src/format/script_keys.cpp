@@ -27,11 +27,15 @@ void read_kind(Reading& in, Element& element) {
     }
     if (std::optional<FaultKind> const kind = fault_kind_named(*name)) {
         element.kind = *kind;
-        in.rules = &rules_of(*kind);
+        in.rules = &**kind;
         return;
     }
-    ValueError error = unknown_word("SCN011", "unknown fault " + json_quoted(*name), *name,
-                                    candidates_of(fault_kind_names));
+    std::vector<Candidate> candidates;
+    for (FaultKind const kind : fault_kinds()) {
+        candidates.push_back({kind->name});
+    }
+    ValueError error =
+        unknown_word("SCN011", "unknown fault " + json_quoted(*name), *name, candidates);
     if (*name == "kill") {
         error.help = "did you mean \"crash\"?";
     } else if (*name == "power_loss") {
@@ -54,7 +58,7 @@ void read_script_target(Reading& in, Element& element) {
         check_target(in, *aim, in.span("target"), in.pointer("target"));
         element.target = std::move(*aim);
     } else if (in.rules->target == TargetUse::clients) {
-        element.target = {.kind = TargetKind::clients, .text = "clients"};
+        element.target = plain_target(TargetKind::clients);
     } else if (in.rules->target == TargetUse::members) {
         if (!in.has("target")) {
             in.error("target", "SCN013",
@@ -63,7 +67,7 @@ void read_script_target(Reading& in, Element& element) {
                      R"x(write "target": "member(billing)", or "member(billing/1)")x");
         }
     } else if (in.rules->target != TargetUse::brokers) {
-        element.target = {.kind = TargetKind::all, .text = "all"};
+        element.target = plain_target(TargetKind::all);
     } else if (!in.has("target")) {
         in.error("target", "SCN013",
                  fmt::format("key \"target\" is missing: which broker does {} affect?",
@@ -73,7 +77,7 @@ void read_script_target(Reading& in, Element& element) {
 }
 
 std::string write_script_target(const Writing& out, const Element& element) {
-    TargetUse const use = rules_of(element.kind).target;
+    TargetUse const use = element.kind->target;
     bool const all_links = use == TargetUse::links && element.target.kind == TargetKind::all;
     return use == TargetUse::none || all_links ? "" : write_field(out, element.target);
 }
@@ -81,21 +85,21 @@ std::string write_script_target(const Writing& out, const Element& element) {
 /// Clears the duration ("for") of a fault whose kind takes none. The error was already reported,
 /// and the semantic checks must not add more.
 void drop_refused_duration(Reading& in, Element& element) {
-    if (in.rules == nullptr || !in.rules->lasts) {
+    if (in.rules == nullptr || !in.rules->has(Trait::lasts)) {
         element.lasts.reset();
     }
 }
 
 bool takes_duration(const Writing& /*out*/, const Element& element) {
-    return rules_of(element.kind).lasts;
+    return element.kind->has(Trait::lasts);
 }
 
 bool takes_topology(const Writing& /*out*/, const Element& element) {
-    return rules_of(element.kind).topology;
+    return element.kind->has(Trait::topology);
 }
 
 void read_script_topology(Reading& in, Element& element) {
-    if (in.rules == nullptr || !in.rules->topology) {
+    if (in.rules == nullptr || !in.rules->has(Trait::topology)) {
         return;
     }
     const JsonValue* const value = in.value_of("topology");
@@ -131,10 +135,6 @@ void read_script_direction(Reading& in, Element& element) {
     }
 }
 
-std::string write_script_arguments(const Writing& out, const Element& element) {
-    return write_arguments(out, element.kind, element);
-}
-
 /// A random fault that is written as part of a script is still allowed to have no effect.
 std::string write_may_miss(const Writing& out, const Element& element) {
     return write_field(out, is_by_chance(element));
@@ -151,7 +151,7 @@ void check_scripted_fault(Reading& in, Element& /*element*/) {
 constexpr Key<Element> script_rows[] = {
     key<&Element::id>("id", text, "name of the fault, unique in the file").needed(),
     key<Element>("at", duration, "time from the start of the run phase; with arm: earliest time")
-        .range(0, 24 * hour).drawn_as(ElementField::at).read_by(read_script_trigger)
+        .range(0, 24 * hour).drawn_as("at").read_by(read_script_trigger)
         .written_by(write_script_time),
     key<Element>("when", object, "trigger: an event")
         .written_by(write_trigger<Trigger::Kind::when, when_keys>),
@@ -163,7 +163,7 @@ constexpr Key<Element> script_rows[] = {
         .read_by(read_script_target).written_by(write_script_target),
     key<&Element::lasts>("for", duration,
         "duration; default: until a heal or the heal phase; a restart ends a downtime")
-        .range(0, 24 * hour).drawn_as(ElementField::lasts).checked_by(drop_refused_duration)
+        .range(0, 24 * hour).drawn_as("for").checked_by(drop_refused_duration)
         .written_if(takes_duration),
     key<Element>("topology", any, "network partition: groups of brokers, or a shape")
         .read_by(read_script_topology).written_by(write_script_topology).written_if(takes_topology),
@@ -174,8 +174,8 @@ constexpr Key<Element> script_rows[] = {
     key<Element>("only", texts, "message faults: affect only these kinds of messages")
         .of("votes appends append_replies heartbeats snapshot_chunks produce fetch responses")
         .read_by(read_only).written_by(write_only),
-    key<Element>("args", object, "arguments of this kind of fault")
-        .read_by(read_arguments).written_by(write_script_arguments),
+    key<Element>("args", object, "arguments of this kind of fault; `scenario doc KIND` lists them")
+        .read_by(read_arguments).written_by(write_arguments),
     key<&Element::may_miss>("may_miss", boolean, "true: the fault may have no effect")
         .or_else("false").written_by(write_may_miss),
 };

@@ -1,7 +1,7 @@
 // Keeps the descriptions of systems, with a row of the key table for each of their settings.
 #include "scenarios/src/format/systems.h"
 
-#include "faults/kinds.h"
+#include "faults/fault_type.h"
 #include "scenarios/src/format/knobs.h"
 #include "scenarios/src/format/library.h"
 
@@ -38,24 +38,6 @@ bool is_name(std::string_view name, char separator) {
     });
 }
 
-KeyRow row_of(const sys::Setting& setting) {
-    constexpr std::array types = {ValueType::integer, ValueType::boolean, ValueType::duration,
-                                  ValueType::size, ValueType::word};
-    KeyRow row{.place = "tuning",
-               .key = setting.name,
-               .type = types[static_cast<std::size_t>(setting.type)],
-               .low = setting.low,
-               .high = setting.high,
-               .words = setting.words,
-               .distribution = true,
-               .text = "a setting of the system"};
-    if (row.type == ValueType::word || row.type == ValueType::boolean) {
-        row.low = 0;
-        row.high = row.type == ValueType::word ? std::ssize(words_of(row)) - 1 : 1;
-    }
-    return row;
-}
-
 void check_description(const sys::Description& system) {
     auto const require = [&](bool holds, const std::string& text) {
         if (!holds) {
@@ -74,14 +56,26 @@ void check_description(const sys::Description& system) {
     require(system.timeout >= std::chrono::milliseconds{10} &&
                 system.timeout <= std::chrono::minutes{1},
             "its timeout must be from 10 ms to one minute");
-    std::set<std::string_view> names;
-    for (const sys::Setting& setting : system.settings) {
-        KeyRow const row = row_of(setting);
-        require(
-            is_name(setting.name, '_') && names.insert(setting.name).second,
-            fmt::format("the setting \"{}\" needs a name of its own, of [a-z0-9_]", setting.name));
-        require(setting.fallback >= row.low && setting.fallback <= row.high,
-                fmt::format("the fallback of \"{}\" is out of its range", setting.name));
+    auto const check_settings = [&](const std::vector<sys::Setting>& settings) {
+        std::set<std::string_view> names;
+        for (const sys::Setting& setting : settings) {
+            KeyRow const row = row_of(setting);
+            require(is_name(setting.name, '_') && names.insert(setting.name).second,
+                    fmt::format("the setting \"{}\" needs a name of its own, of [a-z0-9_]",
+                                setting.name));
+            require(setting.fallback >= row.low && setting.fallback <= row.high,
+                    fmt::format("the fallback of \"{}\" is out of its range", setting.name));
+        }
+    };
+    check_settings(system.settings);
+    std::set<std::string_view> faults;
+    for (const sys::Fault& fault : system.faults) {
+        require(is_name(fault.name, '_') && faults.insert(fault.name).second,
+                fmt::format("the fault \"{}\" needs a name of its own, of [a-z0-9_]", fault.name));
+        require(fault.begin != nullptr && fault.swarm_percent <= 100,
+                fmt::format("the fault \"{}\" needs a begin, and a swarm_percent of at most 100",
+                            fault.name));
+        check_settings(fault.arguments);
     }
     for (const std::string& probe : system.probes) {
         require(is_name(probe, '_'),
@@ -90,6 +84,24 @@ void check_description(const sys::Description& system) {
 }
 
 }  // namespace
+
+KeyRow row_of(const sys::Setting& setting) {
+    constexpr std::array types = {ValueType::integer, ValueType::boolean, ValueType::duration,
+                                  ValueType::size, ValueType::word};
+    KeyRow row{.place = "tuning",
+               .key = setting.name,
+               .type = types[static_cast<std::size_t>(setting.type)],
+               .low = setting.low,
+               .high = setting.high,
+               .words = setting.words,
+               .distribution = true,
+               .text = "a setting of the system"};
+    if (row.type == ValueType::word || row.type == ValueType::boolean) {
+        row.low = 0;
+        row.high = row.type == ValueType::word ? std::ssize(words_of(row)) - 1 : 1;
+    }
+    return row;
+}
 
 void add_system(sys::Description system) {
     Systems& all = systems();
@@ -102,6 +114,9 @@ void add_system(sys::Description system) {
     }
     for (const std::string& probe : kept.probes) {
         all.probes.push_back(qualified(kept, probe));
+    }
+    for (const sys::Fault& fault : kept.faults) {
+        add_system_fault(kept, fault);
     }
 }
 
@@ -159,34 +174,12 @@ std::vector<std::string_view> events_of_systems() {
                          "log_truncated log_compacted snapshot_installed ack_sent"});
 }
 
-std::string_view why_unfit(const sys::Description& system, FaultKind kind) {
-    auto const is_among = [=](std::string_view names) {
-        return std::ranges::contains(words_of({.words = names}), name_of(kind));
-    };
-    if (kind == FaultKind::transfer_leader) {
-        return system.transfers_leadership ? ""
-                                           : "its description does not set transfers_leadership";
+std::string_view why_unfit(const sys::Description* system, FaultKind kind) {
+    if (kind->name.contains('.')) {
+        return system != nullptr && kind->group == system->name ? "" : "another system has it";
     }
-    if (is_among("add_voter remove_voter add_learner promote")) {
-        return system.changes_members ? "" : "its description does not set changes_members";
-    }
-    if (is_among("replace_voter joint_change")) {
-        return "a system changes one member at a time";
-    }
-    if (is_among("short_write short_read")) {
-        return "the disk of a system completes each operation in full, or fails";
-    }
-    if (is_damage(kind) || is_among("wipe replace stale_image lost_fsync")) {
-        return "only the broker tells the simulator which damage it must survive";
-    }
-    return is_among(
-               "heal restart crash shutdown all_down start_order rolling_restart crash_loop "
-               "pause suspend slow_cpu late_timer clock_skew clock_drift clock_forward "
-               "clock_back clock_freeze monotonic_drift partition drop duplicate reorder delay "
-               "reset clog slow_link bandwidth flap client_partition half_open refuse "
-               "disk_stall slow_disk sync_error write_error file_error read_error disk_full")
-               ? ""
-               : "it needs the topics, groups or requests of the broker";
+    return system == nullptr || (kind->unless != nullptr && system->*kind->unless) ? ""
+                                                                                   : kind->unfit;
 }
 
 bool fits_systems(ArmOn work) {

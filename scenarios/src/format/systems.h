@@ -1,7 +1,7 @@
 // The systems that a scenario can name besides the broker, and which faults fit them.
 #pragma once
 
-#include "faults/fault.h"
+#include "faults/fault_type.h"
 #include "scenarios/src/format/keys.h"
 #include "sim/systems/system.h"
 
@@ -34,6 +34,10 @@ inline bool has_planted_bugs(const sys::Description* system) {
 
 /// How scenarios call a setting or probe of a system: "libraft.pre_vote".
 std::string qualified(const sys::Description& system, std::string_view name);
+/// A setting, or an argument of a fault, as a key of scenario files.
+KeyRow row_of(const sys::Setting& setting);
+/// Adds a kind of fault of this system. faults/kinds/ defines it.
+void add_system_fault(const sys::Description& system, const sys::Fault& fault);
 /// The keys of "tuning" of all systems that were added or found.
 std::vector<const KeyRow*> system_knobs();
 /// The probes of those systems.
@@ -41,8 +45,8 @@ std::vector<std::string_view> system_probes();
 /// The events that the simulator derives from the facts and processes of any system.
 std::vector<std::string_view> events_of_systems();
 
-/// Empty if the kind of fault fits the system.
-std::string_view why_unfit(const sys::Description& system, FaultKind kind);
+/// Empty if the kind of fault fits the system; nullptr is the broker.
+std::string_view why_unfit(const sys::Description* system, FaultKind kind);
 bool fits_systems(ArmOn work);
 bool fits_systems(TargetKind target);
 

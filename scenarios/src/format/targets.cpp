@@ -236,6 +236,16 @@ std::expected<Target, ValueError> parse_target(std::string_view text,
 
 }  // namespace
 
+Target plain_target(TargetKind kind) {
+    return {.kind = kind,
+            .text = std::string{std::ranges::find(bare_words, kind, &TargetWord::kind)->word}};
+}
+
+Target role_target(TargetKind kind, std::uint32_t partition, std::string_view name) {
+    std::string_view const role = std::ranges::find(roles, kind, &TargetWord::kind)->word;
+    return {.kind = kind, .partition = partition, .text = fmt::format("{}({})", role, name)};
+}
+
 Target group_target(TargetKind kind, std::string_view group, std::uint32_t number) {
     std::string_view const role = std::ranges::find(roles, kind, &TargetWord::kind)->word;
     return {.kind = kind,

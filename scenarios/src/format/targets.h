@@ -15,6 +15,10 @@ namespace brokersim {
 std::optional<Target> read_target(Findings& findings, const JsonValue& value,
                                   const std::string& pointer, const std::vector<TopicSpec>& topics);
 
+/// A target that is one word, such as "all".
+Target plain_target(TargetKind kind);
+/// A role in a partition, such as leader(orders/0). name: that of the partition with this id.
+Target role_target(TargetKind kind, std::uint32_t partition, std::string_view name);
 /// Builds the target coordinator(group), members(group), member(group) or member(group/number).
 Target group_target(TargetKind kind, std::string_view group, std::uint32_t number = 0);
 

@@ -24,7 +24,12 @@ void check_awaited_event(Reading& in, Trigger& /*trigger*/) {
     }
 }
 
-void check_event_has_partition(Reading& in, Trigger& trigger) {
+void read_partition_key(Reading& in, Trigger& trigger) {
+    if (const JsonValue* const value = in.value_of("partition")) {
+        trigger.partition =
+            read_partition(in.findings(), *value, in.pointer("partition"), *in.topics);
+        trigger.partition_text = in.text("partition").value_or("");
+    }
     auto const events = partition_events();
     if (in.has("partition") && std::ranges::find(events, trigger.event) == events.end()) {
         in.error("partition", "SCN224",
@@ -57,20 +62,19 @@ constexpr Key<Trigger> when_rows[] = {
         "a probe, or an event of the simulation such as node_down or step_done")
         .needed().checked_by(check_awaited_event),
     key<&Trigger::target>("target", target, "broker on which the event happens"),
-    key<Trigger>("partition", text,
+    key<&Trigger::partition_text>("partition", text,
         "partition of the event, as topic/number; only for events that have one")
-        .read_by(read_partition_key).checked_by(check_event_has_partition)
-        .written_by(write_partition_key),
+        .read_by(read_partition_key),
     key<&Trigger::of>("id", text, "id of the fault, or for step_done of the step"),
     key<&Trigger::nth>("nth", integer, "which occurrence, from 1")
         .range(1, 1'000'000'000).or_else("1"),
     key<&Trigger::not_before>("not_before", duration,
         "earliest time, from the start of the run phase")
-        .range(0, 24 * hour).or_else("0s").drawn_as(ElementField::not_before),
+        .range(0, 24 * hour).or_else("0s").drawn_as("when/not_before"),
     key<&Trigger::not_after>("not_after", duration, "latest time of the event; default: none")
         .range(0, 24 * hour),
     key<&Trigger::after>("after", duration, "delay after the event")
-        .range(0, 24 * hour).or_else("0s").drawn_as(ElementField::after),
+        .range(0, 24 * hour).or_else("0s").drawn_as("when/after"),
 };
 
 constexpr Key<Trigger> arm_rows[] = {

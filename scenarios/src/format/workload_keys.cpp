@@ -220,7 +220,7 @@ constexpr Key<WorkloadSpec> workload_rows[] = {
 constexpr Key<StepSpec> step_rows[] = {
     key<&StepSpec::id, &StepConfig::id>("id", text, "name of the burst").needed(),
     key<&StepSpec::at>("at", duration, "start time, from the start of the run phase")
-        .range(0, 24 * hour).drawn_as(ElementField::at).read_by(read_step_trigger),
+        .range(0, 24 * hour).drawn_as("at").read_by(read_step_trigger),
     key<StepSpec>("when", object, "start on an event").written_by(write_step_event),
     key<&StepSpec::messages, &StepConfig::messages>("messages", integer, "messages of the burst")
         .range(1, 10'000'000).or_else("1"),

@@ -100,7 +100,7 @@ TEST_CASE("wal boot: one wrong read truncates nothing and loses no vote", "[wal]
 TEST_CASE("wal boot: several wrong reads in a row are distinguished from the right one", "[wal]") {
     StoredLog at{1};
     // The first reading fails at the header of the segment, so that the second one is wrong there.
-    at.disk.faults().errors.add(brokersim::DiskError{2, brokersim::FaultKind::read_error});
+    at.disk.faults().errors.add(brokersim::DiskError{2, brokersim::DiskErrorKind::read_error});
     at.disk.faults().damage.mislead(1, at.segment(), 10, some(4));
 
     check_whole(at, 3);

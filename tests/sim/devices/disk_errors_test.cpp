@@ -25,7 +25,7 @@ struct DiskWithPages : ManualDisk {
         disk.sync_dir(OpId{4});
         complete_all();
     }
-    void add(FaultKind kind, Strikes strikes = Strikes::once, FullAt full_at = FullAt::any) {
+    void add(DiskErrorKind kind, Strikes strikes = Strikes::once, FullAt full_at = FullAt::any) {
         disk.faults().errors.add(DiskError{7, kind, full_at, strikes});
     }
     DiskOutcome write(std::uint64_t offset, char with, std::size_t size = 4096) {
@@ -58,7 +58,7 @@ struct DiskWithPages : ManualDisk {
 
 TEST_CASE("disk errors: one fails only the next operation of its kind, and is credited", "[sim]") {
     DiskWithPages bench{1};
-    bench.add(FaultKind::sync_error);
+    bench.add(DiskErrorKind::sync_error);
 
     CHECK(bench.write(0, 'b') == DiskOutcome::ok);
     CHECK(bench.disk.faults().errors.take_effective().empty());
@@ -70,7 +70,7 @@ TEST_CASE("disk errors: one fails only the next operation of its kind, and is cr
 
 TEST_CASE("disk errors: a lasting one fails every operation until it is healed", "[sim]") {
     DiskWithPages bench{1};
-    bench.add(FaultKind::write_error, Strikes::all);
+    bench.add(DiskErrorKind::write_error, Strikes::all);
 
     CHECK(bench.write(0, 'b') == DiskOutcome::io_error);
     CHECK(bench.write(0, 'b') == DiskOutcome::io_error);
@@ -84,7 +84,7 @@ TEST_CASE("disk errors: data of a failed sync stays in the cache, and no later s
     for (std::uint64_t seed = 1; seed <= 40; ++seed) {
         DiskWithPages bench{seed};
         bench.write(0, 'b', 3 * 4096);
-        bench.add(FaultKind::sync_error);
+        bench.add(DiskErrorKind::sync_error);
 
         REQUIRE(bench.sync() == DiskOutcome::io_error);
         bench.crash_process();
@@ -103,7 +103,7 @@ TEST_CASE("disk errors: data of a failed sync stays in the cache, and no later s
 TEST_CASE("disk errors: data written after a failed sync is stored by the next one", "[sim]") {
     DiskWithPages bench{1};
     bench.write(0, 'b');
-    bench.add(FaultKind::sync_error);
+    bench.add(DiskErrorKind::sync_error);
     REQUIRE(bench.sync() == DiskOutcome::io_error);
 
     bench.write(4096, 'c');
@@ -119,7 +119,7 @@ TEST_CASE("disk errors: any part of a failed write may have happened, up to a pa
     std::vector<bool> seen(4, false);
     for (std::uint64_t seed = 1; seed <= 60; ++seed) {
         DiskWithPages bench{seed};
-        bench.add(FaultKind::write_error);
+        bench.add(DiskErrorKind::write_error);
         REQUIRE(bench.write(0, 'b', 3 * 4096) == DiskOutcome::io_error);
         seen[bench.pages_of('b')] = true;
         CHECK(bench.pages_of('a') + bench.pages_of('b') == 3);
@@ -129,7 +129,7 @@ TEST_CASE("disk errors: any part of a failed write may have happened, up to a pa
 
 TEST_CASE("disk errors: a full disk rejects operations that need space, and no others", "[sim]") {
     DiskWithPages bench{1};
-    bench.add(FaultKind::disk_full, Strikes::all);
+    bench.add(DiskErrorKind::disk_full, Strikes::all);
 
     CHECK(bench.write(0, 'b') == DiskOutcome::ok);
     CHECK(bench.sync() == DiskOutcome::ok);
@@ -150,11 +150,11 @@ TEST_CASE("disk errors: allocated data needs no more space, other data does", "[
         return bench.complete_at(0).outcome;
     };
     CHECK(allocate(5 * 4096) == DiskOutcome::ok);
-    bench.add(FaultKind::disk_full, Strikes::all, FullAt::sync);
+    bench.add(DiskErrorKind::disk_full, Strikes::all, FullAt::sync);
     CHECK(bench.write(4 * 4096, 'b') == DiskOutcome::ok);
     CHECK(bench.sync() == DiskOutcome::ok);
     bench.disk.faults().errors.remove(7);
-    bench.add(FaultKind::disk_full, Strikes::all);
+    bench.add(DiskErrorKind::disk_full, Strikes::all);
 
     CHECK(bench.write(4 * 4096, 'b') == DiskOutcome::ok);
     CHECK(allocate(5 * 4096) == DiskOutcome::ok);
@@ -166,7 +166,7 @@ TEST_CASE("disk errors: allocated data needs no more space, other data does", "[
 
 TEST_CASE("disk errors: a file whose creation failed for lack of space uses none", "[sim]") {
     DiskWithPages bench{1};
-    bench.add(FaultKind::disk_full, Strikes::once, FullAt::create);
+    bench.add(DiskErrorKind::disk_full, Strikes::once, FullAt::create);
 
     FileHandle const other = bench.disk.create(OpId{12}, "g");
     bench.disk.write(OpId{13}, other, 0, filled(10, 'b'));
@@ -181,7 +181,7 @@ TEST_CASE("disk errors: a rename that fails with EIO may have happened", "[sim]"
     for (std::uint64_t seed = 1; seed <= 20; ++seed) {
         DiskWithPages bench{seed};
         bench.disk.faults().errors.add(
-            {.kind = FaultKind::file_error, .error_at = ErrorAt::rename});
+            {.kind = DiskErrorKind::file_error, .error_at = ErrorAt::rename});
         CHECK(bench.write(0, 'b') == DiskOutcome::ok);
 
         bench.disk.rename(OpId{12}, "f", "g");
@@ -194,16 +194,16 @@ TEST_CASE("disk errors: a rename that fails with EIO may have happened", "[sim]"
 
 TEST_CASE("disk errors: a full disk can show at one kind of operation only", "[sim]") {
     DiskWithPages bench{1};
-    bench.add(FaultKind::disk_full, Strikes::all, FullAt::sync);
+    bench.add(DiskErrorKind::disk_full, Strikes::all, FullAt::sync);
 
     CHECK(bench.write(3 * 4096, 'b') == DiskOutcome::ok);
     CHECK(bench.sync() == DiskOutcome::no_space);
-    CHECK(bench.disk.faults().errors.chances({7, FaultKind::disk_full, FullAt::sync}) == 2);
+    CHECK(bench.disk.faults().errors.chances({7, DiskErrorKind::disk_full, FullAt::sync}) == 2);
 }
 
 TEST_CASE("disk errors: a read error hides a file, and the next read finds it", "[sim]") {
     DiskWithPages bench{1};
-    bench.add(FaultKind::read_error);
+    bench.add(DiskErrorKind::read_error);
 
     CHECK(bench.disk.read_all("f").error().code == broker::ErrorCode::io_error);
     CHECK(bench.disk.read_all("f").has_value());
@@ -211,7 +211,7 @@ TEST_CASE("disk errors: a read error hides a file, and the next read finds it", 
 
 TEST_CASE("disk errors: a short write reports what is missing", "[sim]") {
     DiskWithPages bench{1};
-    bench.add(FaultKind::short_write);
+    bench.add(DiskErrorKind::short_write);
 
     bench.disk.write(OpId{10}, bench.file, 0, filled(4096, 'b'));
     broker::DiskDone const done = bench.complete_at(0);
@@ -231,7 +231,7 @@ TEST_CASE("disk errors: a short write reports what is missing", "[sim]") {
 
 TEST_CASE("disk errors: a short read returns a part, and the next one continues", "[sim]") {
     DiskWithPages bench{1};
-    bench.add(FaultKind::short_read, Strikes::all);
+    bench.add(DiskErrorKind::short_read, Strikes::all);
 
     auto const part = bench.disk.read("f", 0);
     REQUIRE(part.has_value());
@@ -245,9 +245,9 @@ TEST_CASE("disk errors: a short read returns a part, and the next one continues"
 TEST_CASE("disk errors: two that fail the same operation are both credited", "[sim]") {
     DiskWithPages bench{1};
     bench.disk.faults().errors.add(
-        DiskError{7, FaultKind::disk_full, FullAt::write, Strikes::once});
+        DiskError{7, DiskErrorKind::disk_full, FullAt::write, Strikes::once});
     bench.disk.faults().errors.add(
-        DiskError{8, FaultKind::write_error, FullAt::any, Strikes::once});
+        DiskError{8, DiskErrorKind::write_error, FullAt::any, Strikes::once});
 
     CHECK(bench.write(3 * 4096, 'b') == DiskOutcome::no_space);
     CHECK(bench.disk.faults().errors.take_effective() == std::vector<std::uint32_t>{7, 8});

@@ -30,7 +30,7 @@ struct DiskOfProfile : ManualDisk {
     void add_sync_error(During during = During::sync, std::uint32_t nth = 1) {
         DiskError error;
         error.element = 7;
-        error.kind = FaultKind::sync_error;
+        error.kind = DiskErrorKind::sync_error;
         error.during = during;
         error.nth = nth;
         disk.faults().errors.add(error);
@@ -101,7 +101,7 @@ TEST_CASE("disk profiles: late errors spare no file for its name", "[sim]") {
     bench.disk.write(OpId{2}, file, 0, filled(page, 'a'));
     bench.complete_all();
     bench.disk.faults().errors.add(
-        DiskError{7, FaultKind::sync_error, FullAt::any, Strikes::once, During::sync, 1});
+        DiskError{7, DiskErrorKind::sync_error, FullAt::any, Strikes::once, During::sync, 1});
     bench.disk.sync(OpId{3}, file);
     bench.disk.sync_dir(OpId{4});
     bench.complete_all();

@@ -14,7 +14,7 @@ struct LinkBench {
     VirtualNetwork network{
         1, 2, 1, Distribution::fixed(1'000'000), Distribution::fixed(1'000'000), scheduler};
 
-    MessageFault fault(FaultKind kind, std::uint32_t element = 7) const {
+    MessageFault fault(LinkEffect kind, std::uint32_t element = 7) const {
         MessageFault made;
         made.element = element;
         made.stream = element;
@@ -43,7 +43,7 @@ struct LinkBench {
 
 TEST_CASE("links: a clog holds every datagram until it ends", "[sim]") {
     LinkBench links;
-    links.network.links().begin(links.fault(FaultKind::clog));
+    links.network.links().begin(links.fault(LinkEffect::clog));
     links.send('a');
     links.send('b');
 
@@ -59,7 +59,7 @@ TEST_CASE("links: a clog holds every datagram until it ends", "[sim]") {
 
 TEST_CASE("links: a slow link takes a multiple of its time, for clients too", "[sim]") {
     LinkBench links;
-    MessageFault slow = links.fault(FaultKind::slow_link);
+    MessageFault slow = links.fault(LinkEffect::slow_link);
     slow.factor = 20;
     links.network.links().begin(slow);
     links.send('a');
@@ -74,7 +74,7 @@ TEST_CASE("links: a slow link takes a multiple of its time, for clients too", "[
 
 TEST_CASE("links: a delay of zero had its chance and no effect", "[sim]") {
     LinkBench links;
-    links.network.links().begin(links.fault(FaultKind::delay));
+    links.network.links().begin(links.fault(LinkEffect::delay));
     links.send('a');
 
     CHECK_FALSE(links.struck());
@@ -83,7 +83,7 @@ TEST_CASE("links: a delay of zero had its chance and no effect", "[sim]") {
 
 TEST_CASE("links: a duplicate had its chance once the first copy arrived", "[sim]") {
     LinkBench links;
-    MessageFault copies = links.fault(FaultKind::duplicate);
+    MessageFault copies = links.fault(LinkEffect::duplicate);
     copies.probability = Probability{1'000'000'000};
     links.network.links().begin(copies);
     links.send('a');
@@ -103,7 +103,7 @@ TEST_CASE("links: a duplicate had its chance once the first copy arrived", "[sim
 
 TEST_CASE("links: datagrams on a narrow link are sent one after another", "[sim]") {
     LinkBench links;
-    MessageFault narrow = links.fault(FaultKind::bandwidth);
+    MessageFault narrow = links.fault(LinkEffect::bandwidth);
     narrow.bytes_per_second = 1'000;
     narrow.queue_max = 10;
     links.network.links().begin(narrow);
@@ -121,7 +121,7 @@ TEST_CASE("links: datagrams on a narrow link are sent one after another", "[sim]
 
 TEST_CASE("links: datagrams beyond the queue limit are lost, the others arrive", "[sim]") {
     LinkBench links;
-    MessageFault narrow = links.fault(FaultKind::bandwidth);
+    MessageFault narrow = links.fault(LinkEffect::bandwidth);
     narrow.bytes_per_second = 1'000;
     narrow.queue_max = 3;
     links.network.links().begin(narrow);
@@ -134,7 +134,7 @@ TEST_CASE("links: datagrams beyond the queue limit are lost, the others arrive",
 
 TEST_CASE("links: an overloaded link carries its whole bandwidth", "[sim]") {
     LinkBench links;
-    MessageFault narrow = links.fault(FaultKind::bandwidth);
+    MessageFault narrow = links.fault(LinkEffect::bandwidth);
     narrow.bytes_per_second = 1'000;
     narrow.queue_max = 2;
     links.network.links().begin(narrow);
@@ -153,9 +153,9 @@ TEST_CASE("links: an overloaded link carries its whole bandwidth", "[sim]") {
 TEST_CASE("links: a datagram waits for the last of two clogs", "[sim]") {
     std::uint32_t const ends_first = GENERATE(1U, 2U);
     LinkBench links;
-    links.network.links().begin(links.fault(FaultKind::clog, 1));
+    links.network.links().begin(links.fault(LinkEffect::clog, 1));
     links.send('a');
-    links.network.links().begin(links.fault(FaultKind::clog, 2));
+    links.network.links().begin(links.fault(LinkEffect::clog, 2));
     links.send('b');
     CHECK(links.network.links().take_effective().size() == 2);
 
@@ -166,9 +166,10 @@ TEST_CASE("links: a datagram waits for the last of two clogs", "[sim]") {
 }
 
 TEST_CASE("links: a queue of one hides no other fault, and no clog hides it", "[sim]") {
-    FaultKind const other = GENERATE(FaultKind::duplicate, FaultKind::clog, FaultKind::bandwidth);
+    LinkEffect const other =
+        GENERATE(LinkEffect::duplicate, LinkEffect::clog, LinkEffect::bandwidth);
     LinkBench links;
-    for (MessageFault fault : {links.fault(other, 1), links.fault(FaultKind::bandwidth, 2)}) {
+    for (MessageFault fault : {links.fault(other, 1), links.fault(LinkEffect::bandwidth, 2)}) {
         fault.probability = Probability{1'000'000'000};
         fault.bytes_per_second = 1'000;
         fault.queue_max = 1;
@@ -181,7 +182,8 @@ TEST_CASE("links: a queue of one hides no other fault, and no clog hides it", "[
 }
 
 TEST_CASE("links: two faults of one kind both act, and both are credited", "[sim]") {
-    FaultKind const kind = GENERATE(FaultKind::duplicate, FaultKind::reorder, FaultKind::refuse);
+    LinkEffect const kind =
+        GENERATE(LinkEffect::duplicate, LinkEffect::reorder, LinkEffect::refuse);
     LinkBench links;
     for (std::uint32_t const element : {1U, 2U}) {
         MessageFault fault = links.fault(kind, element);
@@ -193,14 +195,14 @@ TEST_CASE("links: two faults of one kind both act, and both are credited", "[sim
         links.send('a');
     }
 
-    CHECK(links.deliver_until(Time::never()) == (kind == FaultKind::duplicate ? 30 : 10));
+    CHECK(links.deliver_until(Time::never()) == (kind == LinkEffect::duplicate ? 30 : 10));
     links.network.connections().open(0, 1);
     CHECK(links.network.links().take_effective().size() == 2);
 }
 
 TEST_CASE("links: a broker can refuse new connections, and the client is notified", "[sim]") {
     LinkBench links;
-    links.network.links().begin(links.fault(FaultKind::refuse));
+    links.network.links().begin(links.fault(LinkEffect::refuse));
     std::uint32_t const id = links.network.connections().open(0, 1);
 
     CHECK(links.scheduler.pop().kind == WorkKind::refused);
@@ -213,20 +215,20 @@ TEST_CASE("links: a broker can refuse new connections, and the client is notifie
 
 TEST_CASE("links: the state of a link depends on its faults and the allowed delay", "[sim]") {
     struct Row {
-        FaultKind kind;
+        LinkEffect kind;
         std::uint32_t parts_per_billion;
         std::int64_t by_ms;
         std::uint32_t brokers;
         LinkState expected;
     };
-    auto const row = GENERATE(Row{FaultKind::drop, 62'500'000, 0, 3, LinkState::loses},
-                              Row{FaultKind::drop, 62'500'001, 0, 3, LinkState::fails},
-                              Row{FaultKind::drop, 1'000'000'000, 0, 4, LinkState::carries},
-                              Row{FaultKind::duplicate, 1'000'000'000, 0, 3, LinkState::carries},
-                              Row{FaultKind::delay, 0, 9, 3, LinkState::carries},
-                              Row{FaultKind::delay, 0, 10, 3, LinkState::fails},
-                              Row{FaultKind::reorder, 0, 1, 3, LinkState::fails},
-                              Row{FaultKind::clog, 0, 0, 1, LinkState::fails});
+    auto const row = GENERATE(Row{LinkEffect::drop, 62'500'000, 0, 3, LinkState::loses},
+                              Row{LinkEffect::drop, 62'500'001, 0, 3, LinkState::fails},
+                              Row{LinkEffect::drop, 1'000'000'000, 0, 4, LinkState::carries},
+                              Row{LinkEffect::duplicate, 1'000'000'000, 0, 3, LinkState::carries},
+                              Row{LinkEffect::delay, 0, 9, 3, LinkState::carries},
+                              Row{LinkEffect::delay, 0, 10, 3, LinkState::fails},
+                              Row{LinkEffect::reorder, 0, 1, 3, LinkState::fails},
+                              Row{LinkEffect::clog, 0, 0, 1, LinkState::fails});
     LinkBench links;
     MessageFault fault = links.fault(row.kind);
     fault.probability.parts_per_billion = row.parts_per_billion;

@@ -24,12 +24,12 @@ TEST_CASE("links: faults that slow a link multiply, and delays add up", "[sim]")
     for (std::uint32_t const element : {1U, 2U}) {
         MessageFault slow;
         slow.element = element;
-        slow.kind = FaultKind::slow_link;
+        slow.kind = LinkEffect::slow_link;
         slow.factor = 3;
         links.begin(slow);
         MessageFault delay;
         delay.element = element + 2;
-        delay.kind = FaultKind::delay;
+        delay.kind = LinkEffect::delay;
         delay.by = Duration{10};
         delay.brokers = 0b1;
         links.begin(delay);

@@ -169,10 +169,10 @@ TEST_CASE("network: a reset notifies both sides, and reports whether a response 
 TEST_CASE("network: faults on messages drop, double and delay, and name themselves", "[sim]") {
     NetworkBench bench;
     broker::Probability const always{1'000'000'000};
-    bench.network.links().begin(MessageFault{1, FaultKind::drop, always, {}});
+    bench.network.links().begin(MessageFault{1, LinkEffect::drop, always, {}});
     bench.network.datagrams().send(0, 1, NetworkBench::frame('a'));
     bench.network.end(1);
-    bench.network.links().begin(MessageFault{2, FaultKind::duplicate, always, {}});
+    bench.network.links().begin(MessageFault{2, LinkEffect::duplicate, always, {}});
     bench.network.datagrams().send(0, 1, NetworkBench::frame('b'));
     bench.network.end(2);
     bench.network.datagrams().send(0, 1, NetworkBench::frame('c'));
@@ -186,7 +186,7 @@ TEST_CASE("network: faults on messages drop, double and delay, and name themselv
 
 TEST_CASE("network: a duplicate takes effect when it arrives, not when it is made", "[sim]") {
     NetworkBench bench;
-    bench.network.links().begin(MessageFault{2, FaultKind::duplicate, {1'000'000'000}, {}});
+    bench.network.links().begin(MessageFault{2, LinkEffect::duplicate, {1'000'000'000}, {}});
     bench.network.datagrams().send(0, 1, NetworkBench::frame('a'));
 
     DatagramInFlight const first = bench.network.datagrams().take(bench.scheduler.pop().payload);
@@ -208,7 +208,7 @@ TEST_CASE("network: a late datagram takes effect when another one overtakes it",
         return static_cast<char>(datagram.bytes[0]);
     };
     network.links().begin(
-        MessageFault{3, FaultKind::reorder, {1'000'000'000}, Duration{50'000'000}});
+        MessageFault{3, LinkEffect::reorder, {1'000'000'000}, Duration{50'000'000}});
     network.datagrams().send(0, 1, Bytes{std::byte{'a'}});
     CHECK(deliver() == 'a');
     CHECK(network.links().take_effective().empty());  // late, but no other datagram was in flight
@@ -224,9 +224,9 @@ TEST_CASE("network: a late datagram takes effect when another one overtakes it",
 }
 
 TEST_CASE("network: a fault affects only the messages that it hits", "[sim]") {
-    auto const arrivals = [](FaultKind kind, std::uint32_t parts_per_billion) {
+    auto const arrivals = [](LinkEffect kind, std::uint32_t parts_per_billion) {
         NetworkBench bench;
-        MessageFault always_there{1, FaultKind::drop, {300'000'000}, {}};
+        MessageFault always_there{1, LinkEffect::drop, {300'000'000}, {}};
         always_there.stream = 11;
         MessageFault fault{2, kind, {parts_per_billion}, {}};
         fault.stream = 12;
@@ -245,9 +245,9 @@ TEST_CASE("network: a fault affects only the messages that it hits", "[sim]") {
         std::sort(all.begin(), all.end());
         return all;
     };
-    auto const without = arrivals(FaultKind::drop, 0);
-    auto const dropped = arrivals(FaultKind::drop, 500'000'000);
-    auto const doubled = arrivals(FaultKind::duplicate, 500'000'000);
+    auto const without = arrivals(LinkEffect::drop, 0);
+    auto const dropped = arrivals(LinkEffect::drop, 500'000'000);
+    auto const doubled = arrivals(LinkEffect::duplicate, 500'000'000);
 
     CHECK(dropped.size() < without.size());
     CHECK(std::includes(without.begin(), without.end(), dropped.begin(), dropped.end()));
@@ -260,7 +260,7 @@ TEST_CASE("network: a fault on brokers affects only their own messages", "[sim]"
     auto const latency = Distribution::fixed(1'000'000);
     VirtualNetwork network{1, 3, 1, latency, latency, scheduler};
     Probability const always{1'000'000'000};
-    network.links().begin(MessageFault{0, FaultKind::drop, always, Duration{}, 0b100});
+    network.links().begin(MessageFault{0, LinkEffect::drop, always, Duration{}, 0b100});
 
     network.datagrams().send(0, 1, broker::Bytes{std::byte{'a'}});
     network.datagrams().send(0, 2, broker::Bytes{std::byte{'b'}});
@@ -281,7 +281,7 @@ TEST_CASE("network: a delay on brokers slows only their links", "[sim]") {
     Scheduler scheduler{1};
     auto const latency = Distribution::fixed(1'000'000);
     VirtualNetwork network{1, 3, 1, latency, latency, scheduler};
-    network.links().begin(MessageFault{0, FaultKind::delay, {}, Duration{50'000'000}, 0b001});
+    network.links().begin(MessageFault{0, LinkEffect::delay, {}, Duration{50'000'000}, 0b001});
 
     network.datagrams().send(1, 2, broker::Bytes{std::byte{'a'}});
     network.datagrams().send(1, 0, broker::Bytes{std::byte{'b'}});
@@ -294,7 +294,7 @@ TEST_CASE("network: a delay on brokers slows only their links", "[sim]") {
 
 TEST_CASE("network: messages lost to a cut are no chance for other faults", "[sim]") {
     NetworkBench bench;
-    bench.network.links().begin(MessageFault{1, FaultKind::drop, broker::Probability{}, {}});
+    bench.network.links().begin(MessageFault{1, LinkEffect::drop, broker::Probability{}, {}});
     bench.network.links().block(0, 1, 0);
     bench.network.datagrams().send(0, 1, NetworkBench::frame('a'));
     bench.network.links().unblock(0, 1, 0);

@@ -134,7 +134,7 @@ TEST_CASE("engine: an unexpected failed start ends the run, which proves nothing
     Scenario scenario = with_script(
         R"j({"id": "taken", "at": "1s", "do": "start_conflict", "target": "n1", "for": "1s"})j");
     RunResult const declared = run_once(scenario, 1);
-    scenario.faults.script.front().declared = false;
+    scenario.faults.script.front().set("declared", 0);
 
     RunResult const undeclared = run_once(scenario, 1);
 

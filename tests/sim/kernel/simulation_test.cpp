@@ -25,6 +25,46 @@ TEST_CASE("a seed of a system has one trace hash, and ends with the final read",
     CHECK(toy::Run{{}}.trace.hash() != first.trace.hash());
 }
 
+TEST_CASE("a system's own fault begins and ends in steps of its process", "[kernel]") {
+    constexpr std::string_view throttle =
+        R"("at": "200ms", "do": "toy.throttle", "target": "n1", "for": "300ms",
+           "args": {"level": 5})";
+    std::vector<std::pair<std::int64_t, sys::Duration>> calls;
+    bool acts = true;
+    toy::Behaviour const records{.on_throttle = [&](sys::Machine& machine, std::int64_t level) {
+        calls.emplace_back(level, machine.now());
+        return machine.disk().create("mark").has_value() && acts;  // it may block
+    }};
+
+    SECTION("it is effective if the system says so") {
+        acts = GENERATE(true, false);
+        toy::Run const run{records, with_script(throttle)};
+        REQUIRE(calls.size() == 2);
+        CHECK(calls[0].first == 5);
+        CHECK(calls[1].first == 0);
+        CHECK(std::chrono::round<std::chrono::milliseconds>(calls[1].second - calls[0].second) ==
+              300ms);
+        CHECK((run.simulation.faults().elements().at(0).fate == ElementFate::effective) == acts);
+    }
+    SECTION("a paused process learns of the end when it goes on") {
+        toy::Run const run{records,
+                           with_script(fmt::format(
+                               R"({}}}, {{"id": "p", "at": "400ms", "do": "pause", "target": "n1",
+                   "for": "400ms")",
+                               throttle))};
+        REQUIRE(calls.size() == 2);
+        CHECK(calls[1].second - calls[0].second > 599ms);
+    }
+    SECTION("the next process is not told of the end") {
+        toy::Run const run{records,
+                           with_script(fmt::format(
+                               R"({}}}, {{"id": "c", "at": "300ms", "do": "crash", "target": "n1",
+                   "for": "10ms")",
+                               throttle))};
+        CHECK(calls.size() == 1);
+    }
+}
+
 TEST_CASE("a system that acknowledges nothing after the faults breaks L2", "[kernel]") {
     toy::Run const run{{.answers = false}};
     REQUIRE(run.simulation.standstill());

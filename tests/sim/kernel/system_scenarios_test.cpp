@@ -1,10 +1,11 @@
 // The parser refuses what a system cannot support, and a swarm draws only the rest.
-#include "faults/kinds.h"
+#include "faults/fault_type.h"
 #include "scenarios/writer.h"
-#include "sim/faults/active_fault.h"
 #include "tests/sim/kernel/toy_system.h"
 
 #include <catch2/catch.hpp>
+
+#include <set>
 
 namespace brokersim {
 namespace {
@@ -49,7 +50,7 @@ TEST_CASE("the faults that a swarm draws for a system are valid as its script", 
         Scenario scripted = swarm;
         scripted.faults = {};
         for (const Element& element : draw_run(swarm, seed).plan) {
-            REQUIRE(make_general_fault(element.kind) != nullptr);
+            REQUIRE(why_unfit(swarm.system, element.kind).empty());
             scripted.faults.script.emplace_back(element);
             ++faults;
         }
@@ -57,6 +58,33 @@ TEST_CASE("the faults that a swarm draws for a system are valid as its script", 
                      !Catch::Contains("SCN236"));
     }
     CHECK(faults > 1000);
+}
+
+TEST_CASE("the fault of a system is checked, written and drawn like any other", "[kernel]") {
+    auto const with = [](std::string_view args) {
+        return toy::parse(fmt::format(
+            R"("faults": {{"random": {{"toy.throttle": {{"every": "100ms", "args": {}}}}}}},)",
+            args));
+    };
+    CHECK(errors_of(with(R"({"level": 10})")) == "SCN014 /faults/random/toy.throttle/args/level");
+    CHECK(errors_of(with(R"({"by": "1s"})")) == "SCN224 /faults/random/toy.throttle/args/by");
+    CHECK_THAT(write_scenario(toy::Run::valid(with("{}"))), Catch::Contains(R"({"level": 3})"));
+
+    Scenario swarm = toy::Run::valid(toy::parse(R"("faults": {"swarm": true},)"));
+    auto const levels = [&swarm] {
+        std::set<std::int64_t> drawn;
+        for (std::uint64_t seed = 0; seed < 200; ++seed) {
+            for (const Element& element : draw_run(swarm, seed).plan) {
+                if (element.kind->name == "toy.throttle") {
+                    drawn.insert(element.number(element.kind->args.at(0)));
+                }
+            }
+        }
+        return drawn;
+    };
+    CHECK(levels().size() == 9);
+    swarm.system = nullptr;
+    CHECK(levels().empty());
 }
 
 TEST_CASE("a wrong description is refused with the cause", "[kernel]") {
@@ -69,6 +97,8 @@ TEST_CASE("a wrong description is refused with the cause", "[kernel]") {
     CHECK_THROWS_WITH(
         add_system({.name = "log", .start = start, .settings = {{.name = "n", .low = 1}}}),
         Catch::Contains("out of its range"));
+    CHECK_THROWS_WITH(add_system({.name = "log", .start = start, .faults = {{.name = "compact"}}}),
+                      Catch::Contains("needs a begin"));
 }
 
 }  // namespace

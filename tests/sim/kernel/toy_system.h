@@ -18,6 +18,9 @@ struct Behaviour {
     std::function<void(sys::Machine&)> on_append = [](sys::Machine&) {};
     std::function<void(sys::Machine&)> on_datagram = [](sys::Machine&) {};
     bool answers = true;
+    /// The fault toy.throttle has begun with this level, or has ended (0).
+    std::function<bool(sys::Machine&, std::int64_t level)> on_throttle =
+        [](sys::Machine&, std::int64_t) { return true; };
 };
 inline Behaviour behaviour;
 
@@ -39,6 +42,7 @@ public:
     void receive(sys::NodeId /*from*/, std::string_view /*message*/) override {
         behaviour.on_datagram(machine_);
     }
+    bool throttle(std::int64_t level) { return behaviour.on_throttle(machine_, level); }
 
 private:
     sys::Machine& machine_;
@@ -49,11 +53,21 @@ private:
 inline ParseOutcome parse(std::string_view keys) {
     static std::once_flag added;
     std::call_once(added, [] {
+        sys::Fault throttle{
+            .name = "throttle",
+            .text = "the node takes fewer requests",
+            .arguments = {{.name = "level", .fallback = 3, .low = 1, .high = 9}},
+            .begin =
+                [](sys::Process& node, const sys::Arguments& args) {
+                    return static_cast<Node&>(node).throttle(args.at("level"));
+                },
+            .end = [](sys::Process& node) { static_cast<Node&>(node).throttle(0); }};
         add_system({.name = "toy",
                     .start = [](sys::Machine& machine) { return std::make_unique<Node>(machine); },
                     .nodes_max = 3,
                     .settings = {{.name = "size", .fallback = 7, .high = 100}},
-                    .probes = {"rotated"}});
+                    .probes = {"rotated"},
+                    .faults = {std::move(throttle)}});
     });
     return parse_scenario_text(
         "toy.json",

@@ -68,9 +68,9 @@ TEST_CASE("a command belongs to an action") {
 
 TEST_CASE("a plan names the commands that it needs") {
     Element rolls;
-    rolls.kind = FaultKind::rolling_restart;
+    rolls.kind = fault_kind("rolling_restart");
     Element rests;
-    rests.kind = FaultKind::pause;
+    rests.kind = fault_kind("pause");
     BrokerCommands const commands = parse_commands({"stop=down {node}", "start=up {node}"});
     std::vector<BrokerAddress> const brokers = {{1, "a", 1}, {2, "b", 1}};
 

@@ -16,28 +16,29 @@ Element fault_on(TargetKind target, FaultKind kind) {
 }
 
 TEST_CASE("a script that takes a leader out provokes a failover") {
-    CHECK(failover_after(fault_on(TargetKind::leader, FaultKind::pause)) == Failover::provoked);
-    CHECK(failover_after(fault_on(TargetKind::leader, FaultKind::crash)) == Failover::provoked);
-    CHECK(failover_after(fault_on(TargetKind::all, FaultKind::rolling_restart)) ==
+    CHECK(failover_after(fault_on(TargetKind::leader, fault_kind("pause"))) == Failover::provoked);
+    CHECK(failover_after(fault_on(TargetKind::leader, fault_kind("crash"))) == Failover::provoked);
+    CHECK(failover_after(fault_on(TargetKind::all, fault_kind("rolling_restart"))) ==
           Failover::provoked);
-    CHECK(failover_after({.kind = FaultKind::partition, .shape = Shape::leader}) ==
+    CHECK(failover_after({.kind = fault_kind("partition"), .shape = Shape::leader}) ==
           Failover::provoked);
 }
 
 TEST_CASE("other faults, and leaders without followers, promise no failover") {
-    Element drawn = fault_on(TargetKind::leader, FaultKind::crash);
+    Element drawn = fault_on(TargetKind::leader, fault_kind("crash"));
     drawn.scripted = false;
     CHECK(failover_after(drawn) == Failover::none);
-    CHECK(failover_after(fault_on(TargetKind::follower, FaultKind::crash)) == Failover::none);
-    CHECK(failover_after(fault_on(TargetKind::leader, FaultKind::delay)) == Failover::none);
-    CHECK(failover_after(fault_on(TargetKind::leader, FaultKind::crash), {}, 1) == Failover::none);
+    CHECK(failover_after(fault_on(TargetKind::follower, fault_kind("crash"))) == Failover::none);
+    CHECK(failover_after(fault_on(TargetKind::leader, fault_kind("delay"))) == Failover::none);
+    CHECK(failover_after(fault_on(TargetKind::leader, fault_kind("crash")), {}, 1) ==
+          Failover::none);
 }
 
 TEST_CASE("the probe of an election expects a failover only if a leader is taken out") {
     ExpectSpec const elects{.reaches = {"leader_elected"}};
-    CHECK(failover_after(fault_on(TargetKind::leader, FaultKind::crash), elects) ==
+    CHECK(failover_after(fault_on(TargetKind::leader, fault_kind("crash")), elects) ==
           Failover::expected);
-    CHECK(failover_after(fault_on(TargetKind::follower, FaultKind::crash), elects) ==
+    CHECK(failover_after(fault_on(TargetKind::follower, fault_kind("crash")), elects) ==
           Failover::none);
 }
 

@@ -78,7 +78,7 @@ TEST_CASE("a crash is a kill -9, which a power loss is not") {
     Adapted const mixed = adapted(crash("mixed"), LivePlace::local);
     CHECK(mixed.obstacles.empty());
     REQUIRE(mixed.config.plan.size() == 1);
-    CHECK(mixed.config.plan.front().crash == CrashKind::process);
+    CHECK(mixed.config.plan.front()[arg::crash_kind] == CrashKind::process);
     CHECK(words_of(adapted(crash("power"), LivePlace::local)) == Words{"power_loss"});
     CHECK(adapted(crash("power"), LivePlace::local, {"power_loss"}).config.plan.size() == 1);
 }
@@ -89,7 +89,7 @@ TEST_CASE("a stopped process has a clock that runs on") {
     CHECK(words_of(adapted(sleep, LivePlace::local)) == Words{"stopped_clock"});
     Adapted const plan = adapted(sleep, LivePlace::local, {"stopped_clock"});
     REQUIRE(plan.config.plan.size() == 1);
-    CHECK(plan.config.plan.front().counts_suspend);
+    CHECK(plan.config.plan.front().number({{.key = "counts_suspend"}}) == 1);
 }
 
 TEST_CASE("brokerd lets administrators move partitions, and nothing else") {

@@ -41,7 +41,7 @@ public:
           truth_{1, 1, [this](PartitionId, LogIndex last, Term) { return committed_to(last); }},
           disk_{seed, 1, truth_, spec_drawn(seed)} {
         broker::Random more{seed, "test.truth.disk", 1};
-        for (FaultKind const kind : {FaultKind::short_write, FaultKind::short_read}) {
+        for (DiskErrorKind const kind : {DiskErrorKind::short_write, DiskErrorKind::short_read}) {
             if (more.below(2) == 0) {
                 DiskError cut;
                 cut.kind = kind;
