@@ -454,6 +454,7 @@ void isolate_leader(SwarmDraw& d) {
     Element& away = d.add_before("partition", "absence", before);
     away.target = plain_target(TargetKind::all);
     away.lasts = kind == Ask::transfer_leader ? before - rest : before + rest;
+    away.shape = Shape::groups;
     away.groups = {{d.phase.role(TargetKind::leader, partition)}, {plain_target(TargetKind::rest)}};
     if (!d.one_in(4)) {
         away.groups.front().push_back(plain_target(TargetKind::clients));

@@ -206,6 +206,21 @@ TEST_CASE("draw: a scenario's own kind of fault replaces that of the swarm every
     CHECK(prepared > 0);
 }
 
+TEST_CASE("draw: the absence before a transfer or a deletion cuts off the leader", "[scenarios]") {
+    Scenario const scenario = good(R"("faults": {"swarm": true})");
+    std::int64_t absences = 0;
+    for (std::uint64_t seed = 0; seed < 50; ++seed) {
+        for (const Element& element : draw_run(scenario, seed).plan) {
+            if (element.id.ends_with(".absence")) {
+                ++absences;
+                CHECK_THAT(write_element(element),
+                           Catch::Contains(R"x("topology": [["leader(orders/0)")x"));
+            }
+        }
+    }
+    CHECK(absences > 0);
+}
+
 TEST_CASE("draw: a drawn replication_factor is at most the number of brokers", "[scenarios]") {
     Scenario const scenario = good(R"("cluster": {"brokers": {"choice": [1, 3, 5]},
         "topics": [{"name": "orders", "replication_factor": {"choice": [3, 5]}}]})");

@@ -44,17 +44,6 @@ std::vector<FaultKind> swarm_classes(const FaultPhase& phase) {
         return kind->swarm.percent == 0 ||
                (kind->name.contains('.') && !why_unfit(phase.system, kind).empty());
     });
-    // OLD ORDER
-    std::ranges::stable_sort(classes, {}, [](FaultKind kind) -> std::size_t {
-        std::string_view const last =
-            " memory_limit start_conflict replace create_topic delete_topic file_error lost_file "
-            "cut_file drill request ";
-        std::size_t const at = last.find(fmt::format(" {} ", kind->name));
-        return at != std::string_view::npos                               ? 10 + at
-               : kind->has(Trait::disk_error) || kind->has(Trait::damage) ? 1
-                                                                          : 0;
-    });
-    // END
     return classes;
 }
 
@@ -141,9 +130,7 @@ struct ClassStreams {
           detail{draws.stream(at + "/detail")},
           arm{draws.stream(at + "/arm")},
           once{draws.stream(at + "/once")},
-          before{draws.stream(at + (at.ends_with("_leader") || at.ends_with("_records")
-                                        ? "/absence"
-                                        : "/members"))},
+          before{draws.stream(at + "/before")},
           links{draws.stream(at + "/links")},
           only{draws.stream(at + "/only")},
           shape{draws.stream(at + "/shape")},
