@@ -37,16 +37,6 @@ struct Recovery {
 };
 std::string recovery_text(const Recovery& recovery);
 
-/// Why the cluster did not settle in time.
-struct Stuck {
-    std::string id;  // the id of the broken liveness rule, L1 to L4
-    std::string text;
-    std::uint64_t event = 0;  // the number of the event at which the settle phase gave up
-    Time at;
-    std::optional<broker::PartitionId> partition = {};  // if the failure concerns only one
-    reports::Exhibit exhibit = {};
-};
-
 enum class RunVerdict : std::uint8_t { pass, fail, inconclusive, void_run };
 /// "pass", "fail", "inconclusive", "void".
 std::string_view name_of(RunVerdict verdict);
@@ -131,6 +121,10 @@ struct RunResult {
     std::string system = {};                  // empty: the broker
     reports::CheckCounts system_probes = {};  // its own, and the events that its facts gave
 
+    void add_void(VoidReason kind, std::string text) {
+        void_kinds.push_back(kind);
+        void_reasons.push_back(std::move(text));
+    }
     [[nodiscard]] bool violates(std::string_view property) const;
     /// The names of the symptoms: "short_write_ignored", "R9.vote", "stuck", "LOST_ACKED".
     [[nodiscard]] std::vector<std::string> symptom_names() const;

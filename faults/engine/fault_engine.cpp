@@ -77,11 +77,10 @@ std::string exceeded_limit(const FaultLimits& limits, const FaultReach& reach,
 
 }  // namespace
 
-FaultEngine::FaultEngine(std::vector<Element> plan, const FaultLimits& limits, std::uint64_t seed,
-                         const FaultReach& reach, Trace& trace, Announce announce)
-    : seed_{seed}, limits_{limits}, reach_{reach}, trace_{trace}, announce_{std::move(announce)} {
-    states_.reserve(plan.size());
-    for (Element& element : plan) {
+FaultEngine::FaultEngine(const RunConfig& config, Scheduler& scheduler, Trace& trace)
+    : seed_{config.seed}, limits_{config.limits}, scheduler_{scheduler}, trace_{trace} {
+    states_.reserve(config.plan.size());
+    for (Element element : config.plan) {
         if (Duration const age = element[arg::age]; age > Duration{}) {
             // A stale_image fault with an `age` must take its disk image that long before its
             // trigger time. So it begins earlier, if the trigger is a fixed time.
@@ -89,20 +88,21 @@ FaultEngine::FaultEngine(std::vector<Element> plan, const FaultLimits& limits, s
             element.lasts = timed ? std::min(age, element.trigger.at) : age;
             element.trigger.at = timed ? element.trigger.at - *element.lasts : element.trigger.at;
         }
-        if (element.trigger.kind == Trigger::Kind::when) {
-            listeners_.push_back(static_cast<std::uint32_t>(states_.size()));
+        auto const number = static_cast<std::uint32_t>(states_.size());
+        ElementState& state = states_.emplace_back(std::move(element), seed_);
+        if (state.element.trigger.kind == Trigger::Kind::when) {
+            listen(state.element.trigger, state.random, Work{WorkKind::fault_fire, number, 0, 0});
         }
-        states_.emplace_back(std::move(element), seed);
     }
 }
 
-void FaultEngine::begin(Time now) {
-    began_ = now;
+void FaultEngine::begin() {
+    began_ = scheduler_.now();
     running_ = true;
     for (std::uint32_t i = 0; i < states_.size(); ++i) {
         if (states_[i].element.trigger.kind != Trigger::Kind::when) {
-            reach_.scheduler.push(now + states_[i].element.trigger.at,
-                                  Work{WorkKind::fault_fire, i, 0, 0});
+            scheduler_.push(began_ + states_[i].element.trigger.at,
+                            Work{WorkKind::fault_fire, i, 0, 0});
         }
     }
 }
@@ -146,7 +146,7 @@ void FaultEngine::mark_effective(std::uint32_t element) {
         return;
     }
     states_[element].fate = ElementFate::effective;
-    states_[element].effective_at = reach_.scheduler.now();
+    states_[element].effective_at = scheduler_.now();
 }
 
 void FaultEngine::on_fire(std::uint32_t element) {
@@ -165,13 +165,13 @@ void FaultEngine::on_fire(std::uint32_t element) {
     bool const needs_work = state.element.kind->waits == Waits::always;
     if (state.element.trigger.kind == Trigger::Kind::arm ||
         (needs_work && is_by_chance(state.element)) ||
-        lacks_member(state.element, reach_.members)) {
+        lacks_member(state.element, reach_->members)) {
         state.io_before.clear();
-        for (std::uint32_t host = 0; host < reach_.cluster.brokers(); ++host) {
-            state.io_before.push_back(io_count(state.element.trigger, reach_.cluster, host));
+        for (std::uint32_t host = 0; host < reach_->cluster.brokers(); ++host) {
+            state.io_before.push_back(io_count(state.element.trigger, reach_->cluster, host));
         }
         watchers_.add(armed_watcher(element, state.element));
-        for (std::uint32_t host = 0; host < reach_.cluster.brokers(); ++host) {
+        for (std::uint32_t host = 0; host < reach_->cluster.brokers(); ++host) {
             look(host);
         }
         return;
@@ -180,7 +180,7 @@ void FaultEngine::on_fire(std::uint32_t element) {
 }
 
 void FaultEngine::look(std::uint32_t host) {
-    watchers_.for_each_concerned(reach_.cluster, host, [&](const StepWatcher& watcher) {
+    watchers_.for_each_concerned(reach_->cluster, host, [&](const StepWatcher& watcher) {
         if (!watcher.is_active) {
             return try_armed(watcher.element, host);
         }
@@ -195,7 +195,7 @@ bool FaultEngine::try_armed(std::uint32_t element, std::uint32_t host) {
     ElementState& state = states_[element];
     const Trigger& armed = state.element.trigger;
     if (armed.counts_operations() &&
-        io_count(armed, reach_.cluster, host) < state.io_before[host] + armed.nth) {
+        io_count(armed, reach_->cluster, host) < state.io_before[host] + armed.nth) {
         return false;
     }
     // Resolve the fault's target again on each attempt, because roles change. The target `one`
@@ -205,7 +205,7 @@ bool FaultEngine::try_armed(std::uint32_t element, std::uint32_t host) {
                                            ? std::vector{host}
                                            : finder(state.random, state.source).hosts(target);
     if (std::ranges::find(hosts, host) == hosts.end() ||
-        lacks_member(state.element, reach_.members)) {
+        lacks_member(state.element, reach_->members)) {
         return false;
     }
     if (state.element.kind->target != TargetUse::none && !names_members(target)) {
@@ -216,34 +216,31 @@ bool FaultEngine::try_armed(std::uint32_t element, std::uint32_t host) {
     return true;
 }
 
-void FaultEngine::on_event(std::string_view event, std::uint32_t host, std::uint64_t times,
-                           std::string_view of, std::optional<std::uint32_t> partition) {
+void FaultEngine::tell(std::string_view event, std::uint32_t host, std::uint64_t times,
+                       std::string_view of, std::optional<std::uint32_t> partition) {
     if (!running_) {
         return;
     }
-    for (std::uint32_t const i : listeners_) {
-        ElementState& state = states_[i];
-        const Trigger& trigger_of = state.element.trigger;
-        if (state.done || state.active || state.seen >= trigger_of.nth ||
-            trigger_of.event != event || trigger_of.partition != partition ||
-            (!trigger_of.of.empty() && trigger_of.of != of)) {
+    for (Listener& listener : listeners_) {
+        const Trigger& awaited = *listener.trigger;
+        ElementState* const fault =
+            listener.work.kind == WorkKind::fault_fire ? &states_[listener.work.target] : nullptr;
+        if (listener.seen >= awaited.nth || (fault != nullptr && fault->done) ||
+            awaited.event != event || awaited.partition != partition ||
+            (!awaited.of.empty() && awaited.of != of) ||
+            !awaited.awaits_at(scheduler_.now() - began_)) {
             continue;
         }
-        Time const now = reach_.scheduler.now();
-        if (!trigger_of.awaits_at(now - began_)) {
+        std::optional<std::uint32_t> const source = source_of(awaited, host, of, *listener.random);
+        listener.seen += source ? times : 0;
+        if (listener.seen < awaited.nth) {
             continue;
         }
-        std::optional<std::uint32_t> const source = source_of(trigger_of, host, of, state.random);
-        if (!source) {
-            continue;
+        if (fault != nullptr &&
+            (!event.starts_with("fault_") || !resolved(std::string{of}).empty())) {
+            fault->source = source;
         }
-        state.seen += times;
-        if (state.seen >= trigger_of.nth) {
-            bool const has_host =
-                !event.starts_with("fault_") || !resolved(std::string{of}).empty();
-            state.source = has_host ? source : std::nullopt;
-            reach_.scheduler.push(now + trigger_of.after, Work{WorkKind::fault_fire, i, 0, 0});
-        }
+        scheduler_.push(scheduler_.now() + awaited.after, listener.work);
     }
 }
 
@@ -268,7 +265,7 @@ void FaultEngine::trigger(std::uint32_t element) {
     ElementState& state = states_[element];
     const Element& what = state.element;
     if (what.kind->name == "heal") {
-        state.fired_at = reach_.scheduler.now();
+        state.fired_at = scheduler_.now();
         state.fate = ElementFate::fired;
         if (heal(what.text(arg::fault))) {
             mark_effective(element);
@@ -282,25 +279,24 @@ void FaultEngine::trigger(std::uint32_t element) {
     bool const on_hosts = (use == TargetUse::brokers && !what.kind->has(Trait::asks_leader)) ||
                           (use == TargetUse::links && what.target.kind != TargetKind::all);
     if (use == TargetUse::none && what.kind->downs == Downs::all) {
-        state.hosts = finder(state.random).draw_some(reach_.cluster.brokers());
+        state.hosts = finder(state.random).draw_some(reach_->cluster.brokers());
     }
     if (on_hosts && state.hosts.empty()) {
         state.hosts = finder(state.random, state.source).hosts(what.target);
     }
     if (on_hosts && state.hosts.empty()) {
         // No broker has the role now, for example during an election. Try again soon.
-        Time const now = reach_.scheduler.now();
+        Time const now = scheduler_.now();
         state.unresolved_since = state.unresolved_since.value_or(now);
-        if (now < *state.unresolved_since + reach_.cluster.largest_election_timeout() * 2) {
-            reach_.scheduler.push(now + role_poll_interval,
-                                  Work{WorkKind::fault_fire, element, 0, 0});
+        if (now < *state.unresolved_since + reach_->cluster.largest_election_timeout() * 2) {
+            scheduler_.push(now + role_poll_interval, Work{WorkKind::fault_fire, element, 0, 0});
             return;
         }
         state.fate = ElementFate::no_target;
         state.done = true;
         return;
     }
-    std::string limit = exceeded_limit(limits_, reach_, downtimes_, what.kind, state.hosts);
+    std::string limit = exceeded_limit(limits_, *reach_, downtimes_, what.kind, state.hosts);
     if (!limit.empty()) {
         state.fate = ElementFate::refused;
         state.refusal = std::move(limit);
@@ -313,9 +309,9 @@ void FaultEngine::trigger(std::uint32_t element) {
 FaultScene FaultEngine::scene_of(std::uint32_t element) {
     ElementState& state = states_[element];
     bool const allowed =
-        exceeded_limit(limits_, reach_, downtimes_, state.element.kind, state.hosts).empty();
+        exceeded_limit(limits_, *reach_, downtimes_, state.element.kind, state.hosts).empty();
     return FaultScene{
-        reach_,       state.element, element, state.hosts, finder(state.random, state.source),
+        *reach_,      state.element, element, state.hosts, finder(state.random, state.source),
         state.random, downtimes_,    seed_,   state.name,  limits_.keep_quorum,
         allowed,      running_};
 }
@@ -332,7 +328,7 @@ void FaultEngine::settle(const FaultScene& scene) {
 
 void FaultEngine::fire(std::uint32_t element) {
     ElementState& state = states_[element];
-    state.fired_at = reach_.scheduler.now();
+    state.fired_at = scheduler_.now();
     bool const looks_again = state.fault != nullptr;
     if (!looks_again) {
         state.fault = state.element.kind->make();
@@ -352,14 +348,14 @@ void FaultEngine::fire(std::uint32_t element) {
     active_.add(element);
     if (BrokerVersion const version = scene.element[arg::version]; version != BrokerVersion::same) {
         for (std::uint32_t const host : scene.hosts) {
-            reach_.processes.install(host, version);
+            reach_->processes.install(host, version);
         }
     }
     bool const acted = state.fault->begin(scene);
     settle(scene);
     if (!acted) {
         deactivate(element);
-        Time const now = reach_.scheduler.now();
+        Time const now = scheduler_.now();
         scene.waited = now - state.looks_since.value_or(now);
         scene.attempts = ++state.attempts;
         if (std::optional<Duration> const wait = state.fault->look_again(scene)) {
@@ -385,13 +381,13 @@ void FaultEngine::fire(std::uint32_t element) {
         watchers_.add({.element = element, .is_active = true});
     }
     std::uint32_t const host = state.hosts.empty() ? 0 : state.hosts.front();
-    announce_("fault_started", host, state.element.id);
+    tell("fault_started", host, 1, state.element.id);
     if (!state.fault->lasting()) {
         state.had_chance = state.fault->had_chance(state.element, 0);
         watchers_.remove(element);
         deactivate(element);
         end_at_once(element);
-        announce_("fault_ended", host, state.element.id);
+        tell("fault_ended", host, 1, state.element.id);
     } else if (state.element.lasts) {
         scene.end_in(*state.element.lasts);
     }
@@ -455,7 +451,7 @@ void FaultEngine::finish(std::uint32_t element, Told told) {
     watchers_.remove(element);
     deactivate(element);
     state.done = true;
-    announce_("fault_ended", state.hosts.empty() ? 0 : state.hosts.front(), state.element.id);
+    tell("fault_ended", state.hosts.empty() ? 0 : state.hosts.front(), 1, state.element.id);
 }
 
 void FaultEngine::on_host_down(std::uint32_t down) {
@@ -467,7 +463,7 @@ void FaultEngine::on_host_down(std::uint32_t down) {
         bool const over =
             state.active && state.fault->ends_with_hosts() &&
             std::none_of(state.hosts.begin(), state.hosts.end(),
-                         [this](std::uint32_t host) { return reach_.cluster.is_up(host); });
+                         [this](std::uint32_t host) { return reach_->cluster.is_up(host); });
         if (over) {
             finish(i);
         }

@@ -12,12 +12,11 @@
 #include "faults/engine/active_fault.h"
 #include "faults/engine/step_watchers.h"
 #include "faults/fault.h"
-#include "scenarios/src/format/scenario.h"
+#include "scenarios/src/format/run_config.h"
 #include "sim/engine/index_set.h"
 #include "sim/trace.h"
 
 #include <cstdint>
-#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -48,7 +47,6 @@ struct ElementState {
     bool done = false;
     bool told_over = false;  // the observer was told of the end, which may take several attempts
     bool had_chance = true;  // false: the fault had too few opportunities to take effect
-    std::uint64_t seen = 0;  // how often the event of its `when` trigger has occurred
     std::optional<std::uint32_t> source;  // the host of the event that triggered the fault
     std::uint64_t chances_before = 0;
     std::optional<Time> unresolved_since;  // since when no host has matched its target
@@ -61,15 +59,13 @@ struct ElementState {
 
 class FaultEngine {
 public:
-    /// Passes a fault_started or fault_ended event to every listener, including on_event().
-    using Announce =
-        std::function<void(std::string_view event, std::uint32_t host, std::string_view fault)>;
-
-    FaultEngine(std::vector<Element> plan, const FaultLimits& limits, std::uint64_t seed,
-                const FaultReach& reach, Trace& trace, Announce announce);
+    FaultEngine(const RunConfig& config, Scheduler& scheduler, Trace& trace);
+    /// Call before the first event.
+    void connect(const FaultReach& reach) { reach_.emplace(reach); }
+    [[nodiscard]] const FaultReach& reach() const { return *reach_; }
 
     /// Schedules the faults of the plan, at the start of the run phase.
-    void begin(Time now);
+    void begin();
     /// Shifts the time windows in which triggers accept events by `by`. For runs on real brokers.
     void postpone(Duration by) { began_ = began_ + by; }
     /// Ends the active faults, and cancels the pending ones. behind: for each host, whether it
@@ -81,11 +77,16 @@ public:
 
     void on_fire(std::uint32_t element);
     void on_end(std::uint32_t element);
-    /// Reports that a named event happened `times` times on a host (0-based). of: the id of the
-    /// fault, for fault_started and fault_ended. partition: set if the event concerns one
+    /// Schedules `work` once the event of the trigger has happened often enough in the run phase.
+    /// random: for the trigger's target. Both must stay where they are.
+    void listen(const Trigger& trigger, broker::Random& random, const Work& work) {
+        listeners_.push_back({&trigger, &random, work});
+    }
+    /// Tells the triggers that a named event happened `times` times on a host (0-based). of: the id
+    /// of the fault or workload step that it is about. partition: set if the event concerns one
     /// partition; a trigger without a partition matches only events without one.
-    void on_event(std::string_view event, std::uint32_t host, std::uint64_t times,
-                  std::string_view of = {}, std::optional<std::uint32_t> partition = {});
+    void tell(std::string_view event, std::uint32_t host, std::uint64_t times = 1,
+              std::string_view of = {}, std::optional<std::uint32_t> partition = {});
     /// Call after every event of a host. Fires the faults that wait for work which the host now has
     /// in flight, and notifies the faults that watch steps.
     void look(std::uint32_t host);
@@ -107,12 +108,19 @@ public:
     std::vector<std::uint32_t> resolve(const Target& target, broker::Random& random) {
         return finder(random).hosts(target);
     }
+
+private:
+    struct Listener {
+        const Trigger* trigger;
+        broker::Random* random;
+        Work work;
+        std::uint64_t seen = 0;  // occurrences of its event
+    };
+
     /// Returns the host on which an event happened, if that host matches the trigger's target. An
     /// event about the fault `of` counts as happening on all hosts of that fault.
     std::optional<std::uint32_t> source_of(const Trigger& trigger, std::uint32_t host,
                                            std::string_view of, broker::Random& random);
-
-private:
     /// Fires a fault that waits for disk work, if the host is its target and has made enough disk
     /// operations. Returns whether the fault fired.
     bool try_armed(std::uint32_t element, std::uint32_t host);
@@ -124,9 +132,9 @@ private:
     void finish(std::uint32_t element, Told told = Told::yes);
     FaultScene scene_of(std::uint32_t element);
     TargetFinder finder(broker::Random& random, std::optional<std::uint32_t> source = {}) {
-        return {reach_.cluster,
-                reach_.clients,
-                reach_.members,
+        return {reach_->cluster,
+                reach_->clients,
+                reach_->members,
                 random,
                 [this](const std::string& id) { return resolved(id); },
                 source};
@@ -138,17 +146,17 @@ private:
 
     std::uint64_t seed_;
     FaultLimits limits_;
-    FaultReach reach_;
+    std::optional<FaultReach> reach_;
+    Scheduler& scheduler_;
     Trace& trace_;
-    Announce announce_;
     Downtimes downtimes_;
     std::vector<ElementState> states_;
     Time began_;
     bool running_ = false;
     StepWatchers watchers_;
     IndexSet active_;
-    IndexSet leader_watchers_;              // elements that a new leader may still make effective
-    std::vector<std::uint32_t> listeners_;  // the faults that a named event triggers, ascending
+    IndexSet leader_watchers_;  // elements that a new leader may still make effective
+    std::vector<Listener> listeners_;
 };
 
 }  // namespace brokersim

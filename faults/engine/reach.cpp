@@ -8,8 +8,13 @@
 
 #include <algorithm>
 #include <set>
+#include <stdexcept>
 
 namespace brokersim {
+
+void unsupported() {
+    throw std::logic_error{"a run plays a fault that only another kind of run can play"};
+}
 
 std::vector<broker::Member> ReplicaSet::all() const {
     std::set<broker::Member> members{voters.begin(), voters.end()};

@@ -35,6 +35,10 @@ constexpr std::uint32_t bit_of(ArmOn work) {
     return 1U << static_cast<unsigned>(work);
 }
 
+/// The default of a call that only some kinds of run serve. The parser and `live` keep the faults
+/// that need it out of the other plans, so any call is a bug in the harness.
+[[noreturn]] void unsupported();
+
 /// Counts the events that have reached a host so far, with or without faults. They show whether a
 /// fault had anything to act on.
 struct Activity {
@@ -115,20 +119,26 @@ public:
     /// The hosts, ascending, that have this role in the partition: candidate, learner, lagging,
     /// tiebreaker or former_leader.
     [[nodiscard]] virtual std::vector<std::uint32_t> hosts_in_role(
-        TargetKind role, std::uint32_t partition) const = 0;
+        TargetKind /*role*/, std::uint32_t /*partition*/) const {
+        unsupported();
+    }
     /// The leader's view of the partition; empty if there is no leader.
     [[nodiscard]] virtual std::optional<PartitionView> partition_view(
         std::uint32_t partition) const = 0;
     /// The broker with its current disk, as Raft configurations name it.
     [[nodiscard]] virtual broker::Member member(std::uint32_t host) const = 0;
     /// Whether the broker's original disk has been replaced.
-    [[nodiscard]] virtual bool has_new_disk(std::uint32_t host) const = 0;
+    [[nodiscard]] virtual bool has_new_disk(std::uint32_t /*host*/) const { return false; }
     /// Whether the partition may be placed on this broker.
-    [[nodiscard]] virtual bool may_hold(std::uint32_t host, std::uint32_t partition) const = 0;
+    [[nodiscard]] virtual bool may_hold(std::uint32_t /*host*/, std::uint32_t /*partition*/) const {
+        return true;
+    }
     /// The newest configuration that a running replica or the committed log holds; empty if no
     /// replica serves.
     [[nodiscard]] virtual std::optional<ReplicaSet> newest_members(
-        std::uint32_t partition) const = 0;
+        std::uint32_t /*partition*/) const {
+        unsupported();
+    }
     [[nodiscard]] virtual broker::Duration largest_election_timeout() const = 0;
 };
 
@@ -186,12 +196,15 @@ public:
     virtual bool pause(std::uint32_t host, broker::Time until, std::uint32_t element) = 0;
     /// Ends the pause or disk stall of this element; those of other elements continue.
     virtual void end_pause(std::uint32_t host, std::uint32_t element) = 0;
-    virtual void end_stall(std::uint32_t host, std::uint32_t element) = 0;
-    virtual void stall_disk(std::uint32_t host, broker::Time until, std::uint32_t element) = 0;
-    [[nodiscard]] virtual HostClock& clock(std::uint32_t host) = 0;
+    virtual void end_stall(std::uint32_t /*host*/, std::uint32_t /*element*/) { unsupported(); }
+    virtual void stall_disk(std::uint32_t /*host*/, broker::Time /*until*/,
+                            std::uint32_t /*element*/) {
+        unsupported();
+    }
+    [[nodiscard]] virtual HostClock& clock(std::uint32_t /*host*/) { unsupported(); }
     /// Call after each change of a clock, to reschedule the host's timers.
-    virtual void clock_changed(std::uint32_t host) = 0;
-    [[nodiscard]] virtual Slowness& slowness(std::uint32_t host) = 0;
+    virtual void clock_changed(std::uint32_t /*host*/) { unsupported(); }
+    [[nodiscard]] virtual Slowness& slowness(std::uint32_t /*host*/) { unsupported(); }
 };
 
 /// Bytes of a file that are to be damaged.
@@ -205,8 +218,8 @@ class DiskControl {
 public:
     virtual ~DiskControl() = default;
 
-    [[nodiscard]] virtual VirtualDisk& disk(std::uint32_t host) = 0;
-    [[nodiscard]] virtual broker::Durability durability() const = 0;
+    [[nodiscard]] virtual VirtualDisk& disk(std::uint32_t /*host*/) { unsupported(); }
+    [[nodiscard]] virtual broker::Durability durability() const { unsupported(); }
 };
 
 /// Damage needs a model of the files, which tells how much of it a correct system survives.
@@ -264,16 +277,23 @@ public:
     /// Partitions that exist now, ascending; some are created during the run.
     [[nodiscard]] virtual const std::vector<std::uint32_t>& existing_partitions() const = 0;
     /// Topics of which some partition exists, ascending.
-    [[nodiscard]] virtual std::vector<std::uint32_t> existing_topics() const = 0;
+    [[nodiscard]] virtual std::vector<std::uint32_t> existing_topics() const { unsupported(); }
     /// The partitions of a topic, including those that do not exist now.
-    [[nodiscard]] virtual std::vector<std::uint32_t> partitions_of(std::uint32_t topic) const = 0;
+    [[nodiscard]] virtual std::vector<std::uint32_t> partitions_of(std::uint32_t /*topic*/) const {
+        unsupported();
+    }
     /// The first existing topic with this name. "orders" also matches "orders#2", a topic that was
     /// created again under that name.
-    [[nodiscard]] virtual std::optional<std::uint32_t> topic_named(std::string_view name) const = 0;
+    [[nodiscard]] virtual std::optional<std::uint32_t> topic_named(
+        std::string_view /*name*/) const {
+        return std::nullopt;
+    }
 
     /// Asks a broker to create a partition that it does not hold. Returns whether it accepted.
-    virtual bool create_partition(std::uint32_t host, std::uint32_t partition,
-                                  std::uint32_t element) = 0;
+    virtual bool create_partition(std::uint32_t /*host*/, std::uint32_t /*partition*/,
+                                  std::uint32_t /*element*/) {
+        unsupported();
+    }
     /// Sends an admin request to the partition's leader, bypassing the Kafka protocol. Returns
     /// whether the broker accepted it.
     virtual bool administrate(const broker::AdminRequested& request) = 0;
@@ -281,8 +301,10 @@ public:
     virtual void give_up_deletion(std::uint32_t /*partition*/) {}
     /// Forced reconfiguration: tells a broker that `left` are the only remaining voters. Returns
     /// whether it accepted.
-    virtual bool force_members(std::uint32_t host, std::uint32_t partition,
-                               const broker::ForceMembers& left, std::uint32_t element) = 0;
+    virtual bool force_members(std::uint32_t /*host*/, std::uint32_t /*partition*/,
+                               const broker::ForceMembers& /*left*/, std::uint32_t /*element*/) {
+        unsupported();
+    }
     /// The host that an operator would force to lead; none unless the majority is lost.
     [[nodiscard]] virtual std::optional<ForcedOrder> replica_to_force(
         std::uint32_t /*partition*/) const {
@@ -290,7 +312,15 @@ public:
     }
 };
 
-/// Breaks the connections of clients.
+/// What became of the workload's messages, as far as the history does not tell.
+struct SendCounts {
+    std::uint64_t never_sent = 0;
+    std::uint64_t failed = 0;     // sent, and certainly not stored
+    std::uint64_t too_large = 0;  // batches that a broker refused for their size
+    std::uint64_t retries = 0;
+};
+
+/// The clients of a run, as its workload and its faults see them.
 class ClientControl {
 public:
     virtual ~ClientControl() = default;
@@ -298,6 +328,11 @@ public:
     /// Clients are numbered producers first, then consumers, members and the harness's own.
     [[nodiscard]] virtual std::uint32_t count() const = 0;
     [[nodiscard]] virtual std::uint32_t producers_count() const = 0;
+    /// Makes a producer send its next message to the partition.
+    virtual void send_next(std::uint32_t producer, std::uint32_t partition) = 0;
+    /// All producers contact this host first from now on. Real clients choose by themselves.
+    virtual void contact(std::uint32_t /*host*/) {}
+    [[nodiscard]] virtual SendCounts counts() const = 0;
     /// Breaks the client's connections that have requests in flight, and returns their number.
     /// point: when the reset happens; if empty, the connections become half-open, so that data
     /// vanishes and neither side is notified. random: for the choices that `point` leaves open.
@@ -327,8 +362,10 @@ public:
     virtual Reply reassign(const MoveOrder& order) = 0;
     /// Sends the host one request, drawn from the seed. The element takes effect when the broker
     /// reads it. word: not `any`.
-    virtual void request(std::uint32_t element, std::uint32_t host, RequestWord word,
-                         std::uint64_t seed) = 0;
+    virtual void request(std::uint32_t /*element*/, std::uint32_t /*host*/, RequestWord /*word*/,
+                         std::uint64_t /*seed*/) {
+        unsupported();
+    }
 };
 
 /// Lets an operator act on a copy of the cluster (sim/drills/drill.h).

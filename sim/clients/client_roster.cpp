@@ -168,11 +168,10 @@ std::uint32_t clients_of(const RunConfig& config) {
            own + probers + (has_admin(config) ? 1 : 0);
 }
 
-ClientRoster::ClientRoster(const Setting& setting, ClientPort& port,
-                           const OnEffective& on_effective) {
+ClientRoster::ClientRoster(const Setting& setting, ClientPort& port) {
     add_producers(setting, port);
-    add_consumers(setting, port, on_effective);
-    add_own_clients(setting, port, on_effective);
+    add_consumers(setting, port);
+    add_own_clients(setting, port);
 }
 
 void ClientRoster::add_producers(const Setting& setting, ClientPort& port) {
@@ -188,8 +187,7 @@ void ClientRoster::add_producers(const Setting& setting, ClientPort& port) {
     }
 }
 
-void ClientRoster::add_consumers(const Setting& setting, ClientPort& port,
-                                 const OnEffective& on_effective) {
+void ClientRoster::add_consumers(const Setting& setting, ClientPort& port) {
     Duration const timeout = harness_timeout(setting);
     const RunConfig& config = setting.config;
     for (std::uint32_t i = 0; i < config.consumers; ++i) {
@@ -206,7 +204,8 @@ void ClientRoster::add_consumers(const Setting& setting, ClientPort& port,
     }
     if (!config.members.empty()) {
         auto [machines, administrator] = add_members(setting, port, all);
-        members.emplace(config, std::move(machines), *administrator, on_effective);
+        members.emplace(config, std::move(machines), *administrator,
+                        std::bind_front(&FaultEngine::mark_effective, &setting.faults));
     }
     if (config.lookup_every > Duration{}) {
         RecordTimes& times = setting.recorder.times();
@@ -222,8 +221,7 @@ void ClientRoster::add_consumers(const Setting& setting, ClientPort& port,
     }
 }
 
-void ClientRoster::add_own_clients(const Setting& setting, ClientPort& port,
-                                   const OnEffective& on_effective) {
+void ClientRoster::add_own_clients(const Setting& setting, ClientPort& port) {
     Duration const timeout = harness_timeout(setting);
     ProducerConfig settle;
     settle.idempotent = setting.config.system == nullptr || has_idempotence(setting.config);
@@ -245,7 +243,8 @@ void ClientRoster::add_own_clients(const Setting& setting, ClientPort& port,
     if (has_admin(setting.config)) {
         auto new_admin = std::make_unique<AdminClient>(
             next_client(setting, count(), timeout, drain_backoff), setting.topics,
-            setting.config.tuning.broker, port, setting.recorder.calls(), on_effective);
+            setting.config.tuning.broker, port, setting.recorder.calls(),
+            std::bind_front(&FaultEngine::mark_effective, &setting.faults));
         admin = new_admin.get();
         all.push_back(std::move(new_admin));
     }

@@ -10,7 +10,6 @@
 #include "sim/clients/setting.h"
 
 #include <cstdint>
-#include <functional>
 #include <memory>
 #include <optional>
 #include <vector>
@@ -18,10 +17,7 @@
 namespace brokersim {
 
 struct ClientRoster {
-    /// Gets the element of a fault when an administrator's request has had its effect.
-    using OnEffective = std::function<void(std::uint32_t)>;
-
-    ClientRoster(const Setting& setting, ClientPort& port, const OnEffective& on_effective);
+    ClientRoster(const Setting& setting, ClientPort& port);
 
     [[nodiscard]] std::uint32_t count() const { return static_cast<std::uint32_t>(all.size()); }
 
@@ -36,8 +32,8 @@ struct ClientRoster {
 
 private:
     void add_producers(const Setting& setting, ClientPort& port);
-    void add_consumers(const Setting& setting, ClientPort& port, const OnEffective& on_effective);
-    void add_own_clients(const Setting& setting, ClientPort& port, const OnEffective& on_effective);
+    void add_consumers(const Setting& setting, ClientPort& port);
+    void add_own_clients(const Setting& setting, ClientPort& port);
 };
 
 /// The latency of disk reads while a broker serves; by default that of writes.

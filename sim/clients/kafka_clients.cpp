@@ -6,8 +6,8 @@
 
 namespace brokersim {
 
-KafkaClients::KafkaClients(const Setting& setting, const ClientRoster::OnEffective& on_effective)
-    : ClientPort{setting.scheduler}, setting_{setting}, clients_{setting, *this, on_effective} {}
+KafkaClients::KafkaClients(const Setting& setting)
+    : ClientPort{setting.scheduler}, setting_{setting}, clients_{setting, *this} {}
 
 void KafkaClients::stop() {
     for (Reader* const consumer : clients_.consumers) {
@@ -35,6 +35,17 @@ void KafkaClients::contact(std::uint32_t broker) {
     for (Producer* const producer : clients_.producers) {
         producer->set_contact(broker);
     }
+}
+
+SendCounts KafkaClients::counts() const {
+    SendCounts counts;
+    for (const Producer* const producer : clients_.producers) {
+        counts.never_sent += producer->counts().never_sent;
+        counts.failed += producer->counts().failed;
+        counts.too_large += producer->counts().too_large;
+        counts.retries += producer->counts().retries;
+    }
+    return counts;
 }
 
 void KafkaClients::on_connected(std::uint32_t connection) {

@@ -3,7 +3,6 @@
 
 #include "faults/engine/reach.h"
 #include "sim/clients/client_roster.h"
-#include "sim/kernel/senders.h"
 
 #include <cstdint>
 #include <optional>
@@ -11,9 +10,9 @@
 
 namespace brokersim {
 
-class KafkaClients : public ClientPort, public ClientControl, public Senders {
+class KafkaClients : public ClientPort, public ClientControl {
 public:
-    KafkaClients(const Setting& setting, const ClientRoster::OnEffective& on_effective);
+    explicit KafkaClients(const Setting& setting);
 
     /// Starts all clients.
     void begin();
@@ -53,12 +52,11 @@ public:
 
     // ClientControl
     [[nodiscard]] std::uint32_t count() const final { return clients_.count(); }
-    [[nodiscard]] std::uint32_t producers_count() const final { return senders(); }
+    [[nodiscard]] SendCounts counts() const final;
     std::uint32_t break_connections(std::uint32_t client, std::optional<ResetPoint> point,
                                     broker::Random& random) final;
 
-    // Senders
-    [[nodiscard]] std::uint32_t senders() const final {
+    [[nodiscard]] std::uint32_t producers_count() const final {
         return static_cast<std::uint32_t>(clients_.producers.size());
     }
     void send_next(std::uint32_t producer, std::uint32_t partition) final {

@@ -74,8 +74,7 @@ public:
     }
 
     [[nodiscard]] reports::History& history() override { return recorder_.history(); }
-    [[nodiscard]] ClientControl& for_faults() override { return clients_; }
-    [[nodiscard]] Senders& for_workload() override { return clients_; }
+    [[nodiscard]] ClientControl& control() override { return clients_; }
     [[nodiscard]] std::vector<reports::TracedMessage> messages_in(std::string_view data,
                                                                   sys::LogId log) const override;
     void begin() override { clients_.begin(); }
@@ -94,7 +93,6 @@ public:
         return clients_.drain().is_complete(log);
     }
     void finish() override { clients_.stop(); }
-    [[nodiscard]] Counts counts() const override;
 
 private:
     void on_connected(std::uint32_t id);
@@ -113,7 +111,7 @@ private:
     SystemNodes& nodes_;
     broker::Topics topics_{run_.config.topics, run_.config.brokers};
     Recorder recorder_{run_.config.run_id, topics_, clients_of(run_.config)};
-    KafkaClients clients_{Setting{run_, topics_, recorder_}, {}};
+    KafkaClients clients_{Setting{run_, topics_, recorder_}};
 };
 
 std::vector<reports::TracedMessage> KafkaSystem::messages_in(std::string_view data,
@@ -147,17 +145,6 @@ void KafkaSystem::drain() {
         clients_.drain().expect_all(log, *clients_.settle_producer().last_offset(log));
     }
     clients_.drain().begin();
-}
-
-SystemClients::Counts KafkaSystem::counts() const {
-    Counts counts;
-    for (const Producer* const producer : clients_.producers()) {
-        counts.never_sent += producer->counts().never_sent;
-        counts.failed += producer->counts().failed;
-        counts.too_large += producer->counts().too_large;
-        counts.retries += producer->counts().retries;
-    }
-    return counts;
 }
 
 void KafkaSystem::handle(const Work& work) {

@@ -36,9 +36,10 @@ enum class WorkKind : std::uint8_t {
     client_timer,   // target: client
     resume,         // target: host: its pause is over
     backlog,        // target: host: its step is over, it can take the next event
-    fault_fire,     // target: element
-    fault_end,      // target: element
-    phase,          // target 0: the phase may change; else a step of the workload
+    // The kinds above are events of machines and clients.
+    fault_fire,  // target: element
+    fault_end,   // target: element
+    phase,       // target 0: the phase may change; else a step of the workload
 };
 inline constexpr std::size_t work_kinds = static_cast<std::size_t>(WorkKind::phase) + 1;
 

@@ -2,7 +2,6 @@
 #include "sim/kernel/disk_schedule.h"
 
 #include "broker_core/base/check.h"
-#include "faults/engine/fault_engine.h"
 #include "sim/devices/operation_text.h"
 #include "sim/kernel/machine.h"
 
@@ -31,13 +30,13 @@ Duration DiskSchedule::draw_duration(Op op) {
     if (slowed && slowed->value > 1 && drawn > 0) {
         takes = takes * slowed->value;
         host_.running.slowed_until = std::max(host_.running.slowed_until, run_.now() + takes);
-        faults_.mark_effective(slowed->element);
+        run_.faults.mark_effective(slowed->element);
     }
     return takes;
 }
 
 void DiskSchedule::release(const HeldOperation& operation) {
-    if (meets_stall(host_, run_.now(), faults_)) {
+    if (meets_stall(host_, run_.now(), run_.faults)) {
         host_.running.held_ops.push_back(operation);
         return;
     }
@@ -58,9 +57,24 @@ broker::DiskDone DiskSchedule::wait() {
     for (HeldOperation& other : start_->pending) {
         other.takes = other.takes - operation.takes;
     }
-    run_.trace.line([&] { return operation_text(*host_.disk, operation.slot); });
-    broker::DiskDone done = host_.disk->complete(operation.slot);
+    return complete(operation.slot);
+}
+
+broker::DiskDone DiskSchedule::complete(std::uint32_t slot) {
+    run_.trace.line([&] { return operation_text(*host_.disk, slot); });
+    broker::DiskDone done = host_.disk->complete(slot);
     run_.trace.fold(done.op.value());
+    bool const failed = done.outcome != broker::DiskOutcome::ok;
+    if (failed) {
+        run_.trace.line([&] {
+            return fmt::format(
+                "n{}/{} disk: {}", host_.number, host_.incarnation,
+                done.outcome == broker::DiskOutcome::no_space ? "no space" : "error");
+        });
+    }
+    if (failed || done.missing > 0 || !done.content.empty()) {
+        credit_disk(host_, run_.faults);  // a read may be wrong, or short, without an error
+    }
     return done;
 }
 

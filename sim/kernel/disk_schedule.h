@@ -14,7 +14,6 @@
 
 namespace brokersim {
 
-class FaultEngine;
 struct Machine;
 
 /// A disk operation whose completion is not scheduled yet.
@@ -25,8 +24,7 @@ struct HeldOperation {
 
 class DiskSchedule final : public DiskTimer, public broker::DiskQueue {
 public:
-    DiskSchedule(const RunContext& run, Machine& host, FaultEngine& faults)
-        : run_{run}, host_{host}, faults_{faults} {}
+    DiskSchedule(const RunContext& run, Machine& host) : run_{run}, host_{host} {}
 
     // DiskTimer
     void schedule(Op op, std::uint32_t slot) override;
@@ -37,6 +35,9 @@ public:
     [[nodiscard]] bool is_backed_up() const override { return false; }
     /// Only between begin_start() and end_start().
     broker::DiskDone wait() override;
+
+    /// Completes an operation, and informs the trace and the faults.
+    broker::DiskDone complete(std::uint32_t slot);
 
     void begin_start() { start_.emplace(); }
     /// Schedules the operations that the start has not waited for. Returns how long it has waited.
@@ -54,7 +55,6 @@ private:
 
     RunContext run_;
     Machine& host_;
-    FaultEngine& faults_;
     std::optional<Start> start_;
 };
 

@@ -29,9 +29,9 @@ LogClients::LogClients(const SystemContext& run, SystemNodes& nodes)
     using enum Client::Role;
     for (std::uint32_t index = 0; index < count(); ++index) {
         clients_.push_back({.index = index,
-                            .role = index < senders()     ? producer
-                                    : index + 1 < count() ? consumer
-                                                          : prober,
+                            .role = index < producers_count() ? producer
+                                    : index + 1 < count()     ? consumer
+                                                              : prober,
                             .process = history_.names.process(std::int64_t{index} + 1),
                             .host = index % run.config.brokers});
     }
@@ -92,9 +92,9 @@ void LogClients::finish() {
     }
 }
 
-SystemClients::Counts LogClients::counts() const {
-    Counts counts{.retries = retries_};
-    for (std::uint32_t producer = 0; producer < senders(); ++producer) {
+SendCounts LogClients::counts() const {
+    SendCounts counts{.retries = retries_};
+    for (std::uint32_t producer = 0; producer < producers_count(); ++producer) {
         counts.never_sent += clients_[producer].queued;
     }
     return counts;

@@ -14,7 +14,7 @@
 
 namespace brokersim {
 
-class LogClients final : public SystemClients, private ClientControl, private Senders {
+class LogClients final : public SystemClients, private ClientControl {
 public:
     /// For a system with append() and read().
     static const Kind kind;
@@ -22,8 +22,7 @@ public:
     LogClients(const SystemContext& run, SystemNodes& nodes);
 
     [[nodiscard]] reports::History& history() override { return history_; }
-    [[nodiscard]] ClientControl& for_faults() override { return *this; }
-    [[nodiscard]] Senders& for_workload() override { return *this; }
+    [[nodiscard]] ClientControl& control() override { return *this; }
     [[nodiscard]] std::vector<reports::TracedMessage> messages_in(std::string_view data,
                                                                   sys::LogId log) const override;
     void begin() override;
@@ -37,17 +36,15 @@ public:
     void drain() override;
     [[nodiscard]] bool is_drained(sys::LogId) const override { return is_drained_; }
     void finish() override;
-    [[nodiscard]] Counts counts() const override;
 
 private:
     // ClientControl
     [[nodiscard]] std::uint32_t count() const override { return kind.count(run_.config); }
-    [[nodiscard]] std::uint32_t producers_count() const override { return senders(); }
+    [[nodiscard]] SendCounts counts() const override;
     std::uint32_t break_connections(std::uint32_t client, std::optional<ResetPoint> point,
                                     broker::Random& random) override;
 
-    // Senders
-    [[nodiscard]] std::uint32_t senders() const override {
+    [[nodiscard]] std::uint32_t producers_count() const override {
         return static_cast<std::uint32_t>(run_.config.producers.size());
     }
     void send_next(std::uint32_t producer, std::uint32_t partition) override;

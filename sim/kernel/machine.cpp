@@ -1,8 +1,6 @@
 // Functions of a single machine: its timer, and which faults took effect.
 #include "sim/kernel/machine.h"
 
-#include "faults/engine/fault_engine.h"
-
 #include <algorithm>
 
 namespace brokersim {
@@ -16,20 +14,6 @@ Time Machine::delayed_until() const {
 bool Machine::is_delayed(Time now) const {
     return limits.slowness.cpu.any() || limits.slowness.timers.any() || now < delayed_until() ||
            inbox.pauses.any() || clock.changed();
-}
-
-bool Machine::plan_crash(const PlannedCrash& crash) {
-    if (!up() || running.planned_crash) {
-        return false;
-    }
-    running.planned_crash = crash;
-    return true;
-}
-
-void Machine::spare(std::uint32_t element) {
-    if (running.planned_crash && running.planned_crash->element == element) {
-        running.planned_crash.reset();
-    }
 }
 
 std::optional<SurvivalShape> survival_of(CrashShape shape) {

@@ -125,15 +125,10 @@ struct Machine {
         return state == HostState::failed || state == HostState::refuses;
     }
     [[nodiscard]] std::uint32_t index() const { return number - 1; }
-    /// As ProcessControl::crash_in_step() and spare().
-    bool plan_crash(const PlannedCrash& crash);
-    void spare(std::uint32_t element);
 };
 
 /// Empty for CrashShape::drawn.
 std::optional<SurvivalShape> survival_of(CrashShape shape);
-
-class FaultEngine;
 
 /// Marks the faults that currently stall the host's disk as effective.
 void credit_stalls(const Machine& host, Time now, FaultEngine& faults);

@@ -1,9 +1,8 @@
-// Machines: which events a host handles now and which wait, because its process is paused, its CPU
-// is busy or its disk is stalled.
+// Machines: the hosts of a simulated run, whatever their processes are. It decides which events a
+// host handles now and which wait, because its process is paused, its CPU is busy or its disk is
+// stalled. A subclass runs the processes.
 #pragma once
 
-#include "faults/engine/fault_engine.h"
-#include "faults/engine/reach.h"
 #include "sim/kernel/machine.h"
 
 #include <fmt/core.h>
@@ -14,15 +13,16 @@
 
 namespace brokersim {
 
-class Machines final : public MachineControl {
+class Machines : public ClusterView, public ProcessControl, public MachineControl {
 public:
-    /// handler: receives deferred events when their host can handle them.
-    /// The elements of `machines` must stay where they are.
-    template <class Range>
-    Machines(const RunContext& run, Range&& machines, FaultEngine& faults, EventHandler& handler)
-        : run_{run}, faults_{faults}, handler_{handler} {
-        for (Machine& machine : machines) {
-            machines_.push_back(&machine);
+    /// Handles an event of a host or a client.
+    void handle(const Work& work) {
+        if (work.kind == WorkKind::resume) {
+            on_resume(work.target);
+        } else if (work.kind == WorkKind::backlog) {
+            on_backlog(work.target);
+        } else {
+            deliver(work);
         }
     }
 
@@ -45,7 +45,7 @@ public:
             return false;
         }
         // A disk stall also holds back operations that were submitted before it began.
-        if (meets_stall(host, run_.now(), faults_)) {
+        if (meets_stall(host, context_.now(), context_.faults)) {
             host.running.held_ops.push_back(HeldOperation{work.payload, Duration{}});
             return false;
         }
@@ -59,13 +59,9 @@ public:
             return true;
         }
         bool const is_free = !host.limits.slowness.cpu.any() && host.inbox.backlog.empty() &&
-                             run_.now() >= host.running.busy_until;
+                             context_.now() >= host.running.busy_until;
         return !is_free && waits_for_cpu(host, work);
     }
-    /// Handles the next event of the backlog, now that the host's CPU is free.
-    void on_backlog(std::uint32_t host);
-    /// Resumes the host if its last pause has expired.
-    void on_resume(std::uint32_t host);
     /// Ends all pauses, and handles the deferred events at once, in order of arrival. Each event's
     /// handler checks whether the process still exists.
     void resume(Machine& host);
@@ -80,16 +76,63 @@ public:
     void clock_changed(std::uint32_t host) override;
     [[nodiscard]] Slowness& slowness(std::uint32_t host) override;
 
+    // ProcessControl
+    bool crash_in_step(std::uint32_t host, CrashKind kind, CrashShape shape,
+                       std::uint32_t element) final;
+    void spare(std::uint32_t host, std::uint32_t element) final;
+
+    // ClusterView
+    [[nodiscard]] std::uint32_t brokers() const final { return context_.config.brokers; }
+    [[nodiscard]] bool is_up(std::uint32_t host) const final {
+        return is_running(host) && !machines_[host]->running.stopping;
+    }
+    [[nodiscard]] bool is_running(std::uint32_t host) const final { return machines_[host]->up(); }
+    [[nodiscard]] bool is_failed(std::uint32_t host) const final {
+        return machines_[host]->broken();
+    }
+    [[nodiscard]] std::uint32_t incarnation(std::uint32_t host) const final {
+        return machines_[host]->incarnation;
+    }
+    [[nodiscard]] const Activity& activity(std::uint32_t host) const final {
+        return machines_[host]->activity;
+    }
+    [[nodiscard]] std::uint64_t disk_activity(std::uint32_t host) const final {
+        return machines_[host]->disk->operations().submitted();
+    }
+    [[nodiscard]] std::uint64_t disk_completions(std::uint32_t host) const final {
+        return machines_[host]->disk->operations().completed();
+    }
+
+protected:
+    explicit Machines(const RunContext& run) : context_{run} {}
+
+    /// Gives the next host its disk. The host must stay where it is.
+    void add(Machine& host, DiskWatcher& watcher, const DiskSpec& disk);
+    /// Handles an event of a process, a disk, a connection or a client. It may have waited.
+    virtual void deliver(const Work& work) = 0;
+    /// Counts the datagram as delivered or as lost, and returns whether it reaches the process.
+    [[nodiscard]] bool receives(const Machine& host, const DatagramInFlight& datagram) const;
+    /// The part of ClusterView::in_flight() that the machine shows, without the process.
+    [[nodiscard]] static std::uint32_t work_of(const Machine& host) {
+        constexpr std::uint32_t writes =
+            bit_of(ArmOn::io_submit) | bit_of(ArmOn::io_done) | bit_of(ArmOn::write);
+        return (host.disk->operations().write_in_flight() ? writes : 0) |
+               (host.disk->operations().sync_in_flight() ? bit_of(ArmOn::sync) : 0) |
+               (host.running.stopping ? bit_of(ArmOn::shutdown) : 0);
+    }
+
 private:
+    /// Handles the next event of the backlog, now that the host's CPU is free.
+    void on_backlog(std::uint32_t host);
+    /// Resumes the host if its last pause has expired.
+    void on_resume(std::uint32_t host);
     void hold_during_pause(Machine& host, const Work& work);
     /// Adds the event to the backlog if the host's CPU is busy. Returns whether it did.
     bool waits_for_cpu(Machine& host, const Work& work);
     void schedule_backlog(Machine& host, Time at) const;
 
-    RunContext run_;
+    RunContext context_;
     std::vector<Machine*> machines_;
-    FaultEngine& faults_;
-    EventHandler& handler_;
 };
 
 /// Call before each step of a process: counts it, and applies the faults of its clock and CPU.

@@ -43,8 +43,8 @@ std::string RecoveryCheck::lagging_voter(sys::LogId log) const {
 void RecoveryCheck::give_up(std::string_view rule, sys::LogId log, std::string_view text) {
     std::string const label =
         run_.logs.size() > 1 ? fmt::format(" ({})", log_labels(run_.config)[log]) : "";
-    standstill_ = Unrecovered{std::string{rule}, fmt::format("after the faults, {}{}", text, label),
-                              run_.scheduler.events(), run_.now(), log};
+    standstill_ = Stuck{std::string{rule}, fmt::format("after the faults, {}{}", text, label),
+                        run_.scheduler.events(), run_.now(), broker::PartitionId{log}};
 }
 
 Phase RecoveryCheck::advance() {

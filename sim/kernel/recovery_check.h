@@ -12,15 +12,6 @@
 
 namespace brokersim {
 
-/// A liveness rule that the system has broken after the faults.
-struct Unrecovered {
-    std::string rule;
-    std::string text;
-    std::uint64_t event = 0;
-    Time at;
-    sys::LogId log = 0;
-};
-
 class RecoveryCheck {
 public:
     explicit RecoveryCheck(const SystemContext& run) : run_{run}, clients_{*run.clients} {}
@@ -30,7 +21,7 @@ public:
     /// Asks for the next thing that the system must do. Returns the phase that the run is in now.
     Phase advance();
     [[nodiscard]] bool is_drained() const;
-    [[nodiscard]] const std::optional<Unrecovered>& standstill() const { return standstill_; }
+    [[nodiscard]] const std::optional<Stuck>& standstill() const { return standstill_; }
 
 private:
     Phase settle(bool is_late);
@@ -44,7 +35,7 @@ private:
 
     const SystemContext& run_;
     SystemClients& clients_;
-    std::optional<Unrecovered> standstill_;
+    std::optional<Stuck> standstill_;
     std::vector<std::uint64_t> owed_commits_;  // by log, when all probes were acknowledged
     Time deadline_;                            // of the present goal
     Time next_probe_;

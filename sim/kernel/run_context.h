@@ -1,6 +1,7 @@
-// RunContext: the settings, time, network and trace that all parts of a run share.
+// RunContext: the settings, time, network, faults and trace that all parts of a run share.
 #pragma once
 
+#include "faults/engine/fault_engine.h"
 #include "scenarios/src/format/run_config.h"
 #include "sim/devices/virtual_network.h"
 #include "sim/engine/scheduler.h"
@@ -19,19 +20,10 @@ struct RunContext {
     Trace& trace;
     Scheduler& scheduler;
     VirtualNetwork& network;
+    FaultEngine& faults;
 
     [[nodiscard]] Time now() const { return scheduler.now(); }
     [[nodiscard]] std::int64_t now_ns() const { return scheduler.now().nanoseconds(); }
-};
-
-/// Handles the events that a paused or busy host had deferred.
-class EventHandler {
-public:
-    EventHandler() = default;
-    EventHandler(const EventHandler&) = delete;
-    EventHandler& operator=(const EventHandler&) = delete;
-    virtual ~EventHandler() = default;
-    virtual void handle(const Work& work) = 0;
 };
 
 }  // namespace brokersim

@@ -16,44 +16,34 @@ constexpr Duration rare_after{500'000'000};
 
 }  // namespace
 
-Simulation::Simulation(const RunConfig& config, Trace& trace, const SystemClients::Kind& clients,
+Simulation::Simulation(const RunConfig& drawn, Trace& to, const SystemClients::Kind& clients,
                        const Branch& branch, RunWatch* watch)
-    : EventLoop{config, clients.count(config), trace, branch, watch},
+    : EventLoop{drawn, clients.count(drawn), to, branch, watch},
       run_{context(), *config.system, logs_,
            clients_,  violations_,    std::bind_front(&Simulation::announce, this)},
-      clients_{clients.make(run_, nodes_)},
-      nodes_{run_, faults_, *this},
-      faults_{config.plan,
-              config.limits,
-              config.seed,
-              FaultReach{view_, nodes_, nodes_.machines(), nodes_, admin_, clients_->for_faults(),
-                         network_, scheduler_},
-              trace,
-              [this](std::string_view event, std::uint32_t host, std::string_view fault) {
-                  tell(event, host, fault, {});
-              }},
-      workload_{run_, clients_->for_workload(), admin_, faults_,
-                [this](std::string_view step) { tell("step_done", 0, step, {}); }} {}
+      clients_{clients.make(run_, nodes_)} {}
 
 std::deque<ReportedLogs> Simulation::make_logs() {
-    std::vector<std::string> const labels = log_labels(config_);
+    std::vector<std::string> const labels = log_labels(config);
     std::deque<ReportedLogs> logs;
     for (sys::LogId log = 0; log < labels.size(); ++log) {
         ReportedLogs::Of of{
             log, labels.size() > 1 ? labels[log] : "",
             [this, log](std::string_view event, sys::NodeId node) { announce(event, node, log); },
             [this, log](std::string_view data) { return clients_->messages_in(data, log); }};
-        logs.emplace_back(config_.brokers, std::move(of), violations_, trace_);
+        logs.emplace_back(config.brokers, std::move(of), violations_, trace);
     }
     return logs;
 }
 
 Simulation::Driven Simulation::begin() {
-    if (RunObserver* const observer = trace_.observer()) {
-        observer->begin_logs(config_.brokers, log_labels(config_),
-                             fmt::format("{:016x}", config_.run_id));
+    if (RunObserver* const observer = trace.observer()) {
+        observer->begin_logs(config.brokers, log_labels(config),
+                             fmt::format("{:016x}", config.run_id));
     }
-    return {violations_, nodes_.machines(), faults_, workload_};
+    return {violations_,
+            nodes_,
+            {nodes_, nodes_, nodes_, nodes_, admin_, clients_->control(), network, scheduler}};
 }
 
 void Simulation::after_event() {
@@ -64,74 +54,54 @@ void Simulation::after_event() {
 
 bool Simulation::makes_progress() {
     if (std::exchange(instant_, run_.now()) != run_.now()) {
-        instant_began_ = scheduler_.events();
+        instant_began_ = scheduler.events();
     }
-    return scheduler_.events() - instant_began_ <= events_in_instant_max;
-}
-
-void Simulation::deliver(const Work& work) {
-    if (work.kind == WorkKind::node_start) {
-        nodes_.start(work.target);
-    } else if (work.kind == WorkKind::node_timer) {
-        nodes_.on_timer(work);
-    } else if (work.kind == WorkKind::disk_done) {
-        nodes_.on_disk_done(work);
-    } else if (work.kind == WorkKind::datagram) {
-        nodes_.on_datagram(work);
-    } else {
-        clients_->handle(work);
-    }
-}
-
-void Simulation::tell(std::string_view event, std::uint32_t host, std::string_view of,
-                      std::optional<sys::LogId> log) {
-    auto const tell_for = [&](std::optional<sys::LogId> named) {  // the log that a trigger names
-        faults_.on_event(event, host, 1, of, named);
-        workload_.on_event(event, host, 1, of, named);
-    };
-    tell_for({});
-    for (sys::LogId one = log.value_or(0); one < (log ? *log + 1 : logs_.size()); ++one) {
-        tell_for(one);
-    }
+    return scheduler.events() - instant_began_ <= events_in_instant_max;
 }
 
 void Simulation::announce(std::string_view event, sys::NodeId node, std::optional<sys::LogId> log) {
+    auto const tell = [&](std::string_view name) {
+        faults.tell(name, node - 1);
+        // Also the triggers that name a log.
+        for (sys::LogId one = log.value_or(0); one < (log ? *log + 1 : logs_.size()); ++one) {
+            faults.tell(name, node - 1, 1, {}, one);
+        }
+    };
     if (event == "leader_elected") {
         admin_.on_leader(node - 1, *log);
-        faults_.on_leader(node - 1, *log);
+        faults.on_leader(node - 1, *log);
     }
-    tell(event, node - 1, {}, log);
+    tell(event);
     auto last = reached_.find(event);
     if (last == reached_.end() || run_.now() - last->second.last >= rare_after) {
-        tell(rare_probe_event, node - 1, {}, log);
+        tell(rare_probe_event);
         last = reached_.emplace(event, Reached{}).first;
     }
     last->second = {last->second.times + 1, run_.now()};
 }
 
 std::optional<Duration> Simulation::advance() {
-    for (std::uint32_t host = 0; host < config_.brokers; ++host) {
+    for (std::uint32_t host = 0; host < config.brokers; ++host) {
         nodes_.start(host);
     }
     Phase const next = recovery_.advance();
     if (next == Phase::done) {
         return std::nullopt;
     }
-    if (next != phase()) {
-        begin_drain();
+    if (next != phase) {
+        enter(Phase::drain);
     }
     return Duration{run_.system.timeout.count() / 10};
 }
 
 void Simulation::heal() {
-    faults_.end();
-    network_.lift_all();
+    end_faults();
     clients_->stop();
     Time calm = run_.now();
     for (std::uint32_t host = 0; host < run_.config.brokers; ++host) {
         Machine& machine = nodes_[host].host;
-        nodes_.machines().release_stall(machine);
-        nodes_.machines().resume(machine);
+        nodes_.release_stall(machine);
+        nodes_.resume(machine);
         calm = std::max(calm, machine.delayed_until());
     }
     recovery_.begin(calm);

@@ -1,15 +1,12 @@
 // Simulation: one run of a system (sim/systems/system.h), from empty disks to a complete history.
 #pragma once
 
-#include "faults/engine/fault_engine.h"
 #include "sim/kernel/event_loop.h"
 #include "sim/kernel/log_clients.h"
 #include "sim/kernel/recovery_check.h"
 #include "sim/kernel/reported_logs.h"
 #include "sim/kernel/system_admin.h"
 #include "sim/kernel/system_nodes.h"
-#include "sim/kernel/system_view.h"
-#include "sim/kernel/workload.h"
 
 #include <map>
 #include <optional>
@@ -19,17 +16,13 @@ namespace brokersim {
 
 class Simulation final : public EventLoop {
 public:
-    /// `config` must name a system, and outlive the run. watch: may be nullptr.
-    Simulation(const RunConfig& config, Trace& trace,
+    /// `drawn` must name a system, and outlive the run. watch: may be nullptr.
+    Simulation(const RunConfig& drawn, Trace& to,
                const SystemClients::Kind& clients = LogClients::kind, const Branch& branch = {},
                RunWatch* watch = nullptr);
 
-    [[nodiscard]] const std::optional<Unrecovered>& standstill() const {
-        return recovery_.standstill();
-    }
+    [[nodiscard]] const std::optional<Stuck>& standstill() const { return recovery_.standstill(); }
     [[nodiscard]] const Violations& violations() const { return violations_; }
-    [[nodiscard]] const FaultEngine& faults() const { return faults_; }
-    [[nodiscard]] const Workload& workload() const { return workload_; }
     [[nodiscard]] SystemClients& clients() const { return *clients_; }
     [[nodiscard]] bool is_drained() const { return recovery_.is_drained(); }
     struct Reached {
@@ -43,7 +36,6 @@ public:
 
 private:
     Driven begin() override;
-    void deliver(const Work& work) override;
     void after_event() override;
     bool makes_progress() override;
     void begin_run() override { clients_->begin(); }
@@ -53,19 +45,14 @@ private:
 
     [[nodiscard]] std::deque<ReportedLogs> make_logs();
     /// log: empty if the event is of the whole node.
-    void tell(std::string_view event, std::uint32_t host, std::string_view of,
-              std::optional<sys::LogId> log);
     void announce(std::string_view event, sys::NodeId node, std::optional<sys::LogId> log);
 
     Violations violations_;
     std::deque<ReportedLogs> logs_ = make_logs();
     SystemContext run_;
     std::unique_ptr<SystemClients> clients_;
-    SystemNodes nodes_;
-    SystemView view_{run_, nodes_};
+    SystemNodes nodes_{run_};
     SystemAdmin admin_{run_, nodes_};
-    FaultEngine faults_;
-    Workload workload_;
     RecoveryCheck recovery_{run_};
 
     std::map<std::string, Reached, std::less<>> reached_;

@@ -19,15 +19,7 @@ public:
     }
     [[nodiscard]] std::vector<std::uint32_t> existing_topics() const override;
     [[nodiscard]] std::vector<std::uint32_t> partitions_of(std::uint32_t topic) const override;
-    [[nodiscard]] std::optional<std::uint32_t> topic_named(std::string_view) const override {
-        return std::nullopt;
-    }
-    bool create_partition(std::uint32_t, std::uint32_t, std::uint32_t) override { return false; }
     bool administrate(const broker::AdminRequested& request) override;
-    bool force_members(std::uint32_t, std::uint32_t, const broker::ForceMembers&,
-                       std::uint32_t) override {
-        return false;
-    }
 
 private:
     const SystemContext& run_;

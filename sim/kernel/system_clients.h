@@ -8,7 +8,6 @@
 #include "reports/diagnosis/timeline.h"
 #include "reports/history.h"
 #include "sim/kernel/run_context.h"
-#include "sim/kernel/senders.h"
 #include "sim/systems/system.h"
 
 #include <memory>
@@ -37,8 +36,7 @@ public:
     virtual ~SystemClients() = default;
 
     [[nodiscard]] virtual reports::History& history() = 0;
-    [[nodiscard]] virtual ClientControl& for_faults() = 0;
-    [[nodiscard]] virtual Senders& for_workload() = 0;
+    [[nodiscard]] virtual ClientControl& control() = 0;
     /// The messages in the data of an entry (sys::Facts::appended).
     [[nodiscard]] virtual std::vector<reports::TracedMessage> messages_in(std::string_view data,
                                                                           sys::LogId log) const = 0;
@@ -64,15 +62,6 @@ public:
     [[nodiscard]] virtual bool is_drained(sys::LogId log) const = 0;
     /// Gives each open request an unknown outcome.
     virtual void finish() = 0;
-
-    /// The outcomes of the workload's messages that the history lacks.
-    struct Counts {
-        std::uint64_t never_sent = 0;
-        std::uint64_t failed = 0;     // sent, and certainly not stored
-        std::uint64_t too_large = 0;  // batches that a node refused for their size
-        std::uint64_t retries = 0;
-    };
-    [[nodiscard]] virtual Counts counts() const = 0;
 };
 
 }  // namespace brokersim

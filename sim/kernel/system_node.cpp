@@ -25,14 +25,8 @@ std::vector<std::string> log_labels(const RunConfig& config) {
     return labels;
 }
 
-SystemNode::SystemNode(const HostSpec& spec, const SystemContext& run, FaultEngine& faults,
-                       DiskWatcher& watcher)
+SystemNode::SystemNode(const HostSpec& spec, const SystemContext& run)
     : host{spec, life}, run_{run}, random_{spec.seed, "system.random", spec.number} {
-    const DiskOfBroker& drawn = run.config.disks[host.index()];
-    host.schedule = std::make_unique<DiskSchedule>(run, host, faults);
-    host.disk = std::make_unique<VirtualDisk>(
-        spec.seed, spec.number, *host.schedule, watcher,
-        DiskSpec{.traits = traits_of(drawn.profile), .sector = drawn.sector});
     for (ReportedLogs& log : run.logs) {
         facts_.emplace_back(*this, log);
     }

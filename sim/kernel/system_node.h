@@ -49,8 +49,7 @@ struct Outgoing {
 
 class SystemNode final : public sys::Machine {
 public:
-    SystemNode(const HostSpec& spec, const SystemContext& run, FaultEngine& faults,
-               DiskWatcher& watcher);
+    SystemNode(const HostSpec& spec, const SystemContext& run);
 
     /// The state of one process, which a crash ends.
     struct Life {

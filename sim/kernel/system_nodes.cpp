@@ -2,7 +2,6 @@
 #include "sim/kernel/system_nodes.h"
 
 #include "broker_core/base/hash.h"
-#include "sim/devices/operation_text.h"
 
 #include <fmt/core.h>
 
@@ -13,16 +12,6 @@ namespace brokersim {
 namespace {
 
 using reports::Change;
-
-std::deque<SystemNode> nodes_of(const SystemContext& run, FaultEngine& faults,
-                                DiskWatcher& watcher) {
-    std::deque<SystemNode> nodes;
-    for (std::uint32_t host = 0; host < run.config.brokers; ++host) {
-        nodes.emplace_back(HostSpec{host + 1, run.config.clocks[host], run.config.seed}, run,
-                           faults, watcher);
-    }
-    return nodes;
-}
 
 /// After a mishap the state of the process is unknown, so no code of it may run again.
 void abandon(SystemNode& node) {
@@ -40,13 +29,16 @@ std::string indented(std::string_view lines) {
 
 }  // namespace
 
-SystemNodes::SystemNodes(const SystemContext& run, FaultEngine& faults, EventHandler& handler)
-    : run_{run},
-      faults_{faults},
-      handler_{handler},
-      nodes_{nodes_of(run, faults, watcher_)},
-      machines_{run, std::views::transform(nodes_, &SystemNode::host), faults, handler},
-      is_catching_up_(nodes_.size()) {}
+SystemNodes::SystemNodes(const SystemContext& run)
+    : Machines{run}, run_{run}, is_catching_up_(run.config.brokers) {
+    for (std::uint32_t host = 0; host < run.config.brokers; ++host) {
+        const DiskOfBroker& drawn = run.config.disks[host];
+        add(nodes_.emplace_back(HostSpec{host + 1, run.config.clocks[host], run.config.seed}, run)
+                .host,
+            watcher_, {.traits = traits_of(drawn.profile), .sector = drawn.sector});
+        all_.emplace_back(host + 1);
+    }
+}
 
 SystemNodes::~SystemNodes() {
     for (SystemNode& node : nodes_) {
@@ -58,7 +50,7 @@ SystemNodes::~SystemNodes() {
 // Steps
 
 bool SystemNodes::defers(SystemNode& node, const Work& work) {
-    if (machines_.defers(node.host, work)) {
+    if (Machines::defers(node.host, work)) {
         return true;
     }
     if (!node.takes_events()) {
@@ -74,18 +66,18 @@ void SystemNodes::step(SystemNode& node, std::function<void()> task) {
 template <class Enter>
 void SystemNodes::advance(SystemNode& node, Enter enter) {
     SystemNode::Host& host = node.host;
-    std::uint32_t const incarnation = host.incarnation;
+    std::uint32_t const process = host.incarnation;
     std::uint64_t const submitted = host.disk->operations().submitted();
-    begin_step(host, run_.now(), faults_);
+    begin_step(host, run_.now(), run_.faults);
     node.calls = 0;
     enter();
     if (!apply_step(node, submitted)) {
         return;
     }
-    if (faults_.active() && faults_.looks()) {
-        faults_.look(host.index());
+    if (run_.faults.active() && run_.faults.looks()) {
+        run_.faults.look(host.index());
     }
-    if (host.up() && host.incarnation == incarnation && !node.fiber.waits()) {
+    if (host.up() && host.incarnation == process && !node.fiber.waits()) {
         arm_timer(host, run_.scheduler);
         if (std::exchange(node.life.owes_stop, false)) {
             ask_to_stop(node);
@@ -125,7 +117,7 @@ bool SystemNodes::apply_step(SystemNode& node, std::uint64_t submitted) {
         cut_step(host, node.outgoing, submitted, run_.trace);
         release(node);
         crash(host.index(), planned->kind, planned->shape);
-        faults_.mark_effective(planned->element);
+        run_.faults.mark_effective(planned->element);
         return false;
     }
     release(node);
@@ -159,7 +151,7 @@ void SystemNodes::call(std::uint32_t host, std::uint32_t element,
     SystemNode& node = nodes_[host];
     node.add_timer(node.host.clock.at(run_.now()).monotonic, [this, &node, element, task] {
         if (task(*node.life.process)) {
-            faults_.mark_effective(element);
+            run_.faults.mark_effective(element);
         }
     });
     if (!node.fiber.waits()) {
@@ -189,16 +181,30 @@ void SystemNodes::handle_waiting(SystemNode& node) {
     while (!node.waiting.empty() && node.takes_events()) {
         Work const work = node.waiting.front();
         node.waiting.pop_front();
-        handler_.handle(work);
+        deliver(work);
     }
     is_catching_up_[host] = false;
+}
+
+void SystemNodes::deliver(const Work& work) {
+    if (work.kind == WorkKind::node_start) {
+        start(work.target);
+    } else if (work.kind == WorkKind::node_timer) {
+        on_timer(work);
+    } else if (work.kind == WorkKind::disk_done) {
+        on_disk_done(work);
+    } else if (work.kind == WorkKind::datagram) {
+        on_datagram(work);
+    } else {
+        run_.clients->handle(work);
+    }
 }
 
 void SystemNodes::on_timer(const Work& work) {
     SystemNode& node = nodes_[work.target];
     if (node.fiber.waits()) {
         node.waiting.push_back(work);
-    } else if (machines_.is_timer_due(node.host, work)) {
+    } else if (is_timer_due(node.host, work)) {
         step(node, [&node] { node.life.timers.extract(node.life.timers.begin()).mapped()(); });
     }
 }
@@ -211,21 +217,11 @@ void SystemNodes::on_disk_done(const Work& work) {
         node.waiting.push_back(work);
         return;
     }
-    if (!machines_.completes(host, work)) {
+    if (!completes(host, work)) {
         return;
     }
-    run_.trace.line([&] { return operation_text(*host.disk, work.payload); });
-    broker::DiskDone done = host.disk->complete(work.payload);
-    run_.trace.fold(done.op.value());
-    if (done.outcome != broker::DiskOutcome::ok) {
-        node.life.met_disk_error = true;
-        credit_disk(host, faults_);
-        run_.trace.line([&] {
-            return fmt::format(
-                "n{}/{} disk: {}", host.number, host.incarnation,
-                done.outcome == broker::DiskOutcome::no_space ? "no space" : "error");
-        });
-    }
+    broker::DiskDone done = host.schedule->complete(work.payload);
+    node.life.met_disk_error = node.life.met_disk_error || done.outcome != broker::DiskOutcome::ok;
     if (node.fiber.waits()) {
         node.life.result = std::move(done);
         advance(node, [&] { node.fiber.resume(); });
@@ -242,15 +238,9 @@ void SystemNodes::on_datagram(const Work& work) {
         return;
     }
     DatagramInFlight datagram = run_.network.datagrams().take(work.payload);
-    if (!node.host.up() || datagram.evicted) {
-        run_.trace.line([&] {
-            return datagram.evicted ? std::string{"lost: its link was cut, or its queue was full"}
-                                    : fmt::format("lost: n{} is down", node.id());
-        });
-        run_.network.datagrams().count_lost();
+    if (!receives(node.host, datagram)) {
         return;
     }
-    run_.network.datagrams().delivered(datagram);
     step(node, [this, &node, from = datagram.from + 1, bytes = std::move(datagram.bytes)] {
         std::string_view const message{reinterpret_cast<const char*>(bytes.data()), bytes.size()};
         run_.trace.line([&] {
@@ -334,7 +324,7 @@ bool SystemNodes::crash(std::uint32_t index, CrashKind kind, CrashShape shape) {
 
 void SystemNodes::lose_power(SystemNode& node, CrashShape shape) {
     CrashReport const report = node.host.disk->crash_power(survival_of(shape));
-    credit_disk(node.host, faults_);
+    credit_disk(node.host, run_.faults);
     run_.trace.fold(report.lost_bytes);
     run_.trace.line([&] {
         return fmt::format("n{}/{} power loss: {} of {} uncovered bytes and {} names lost{}",
@@ -364,10 +354,10 @@ void SystemNodes::end(SystemNode& node, Change how, CrashShape shape) {
         log.on_down(host.number, how);
     }
     for (const Work& work : std::exchange(node.waiting, {})) {
-        handler_.handle(work);
+        deliver(work);
     }
-    machines_.resume(host);
-    faults_.on_host_down(host.index());
+    resume(host);
+    run_.faults.on_host_down(host.index());
     run_.announce("node_down", host.number, {});
 }
 
@@ -389,15 +379,6 @@ void SystemNodes::destroy(SystemNode& node) {
         abandon(node);
     }
     node.outgoing.clear();
-}
-
-bool SystemNodes::crash_in_step(std::uint32_t index, CrashKind kind, CrashShape shape,
-                                std::uint32_t element) {
-    return nodes_[index].host.plan_crash({kind, shape, element});
-}
-
-void SystemNodes::spare(std::uint32_t index, std::uint32_t element) {
-    nodes_[index].host.spare(element);
 }
 
 }  // namespace brokersim

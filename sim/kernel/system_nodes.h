@@ -1,7 +1,7 @@
-// SystemNodes: starts, steps, stops and crashes the processes of a system.
+// SystemNodes: starts, steps, stops and crashes the processes of a system. It shows them to
+// faults by their facts (system_view.cpp); each log is a partition.
 #pragma once
 
-#include "faults/engine/reach.h"
 #include "sim/devices/disk_watcher.h"
 #include "sim/kernel/machines.h"
 #include "sim/kernel/system_node.h"
@@ -11,32 +11,24 @@
 
 namespace brokersim {
 
-class SystemNodes final : public ProcessControl, public DiskControl {
+class SystemNodes final : public Machines, public DiskControl {
 public:
-    /// handler: receives the events that had to wait.
-    SystemNodes(const SystemContext& run, FaultEngine& faults, EventHandler& handler);
+    explicit SystemNodes(const SystemContext& run);
     ~SystemNodes() override;
 
     [[nodiscard]] SystemNode& operator[](std::uint32_t host) { return nodes_[host]; }
     [[nodiscard]] const SystemNode& operator[](std::uint32_t host) const { return nodes_[host]; }
-    [[nodiscard]] Machines& machines() { return machines_; }
 
     /// Queues the event if the process is blocked, paused or busy. Returns whether it did.
     bool defers(SystemNode& node, const Work& work);
     /// Lets the process run until the task returns or blocks. It may be gone afterwards. Requires
     /// that it is up and not blocked.
     void step(SystemNode& node, std::function<void()> task);
-    void on_timer(const Work& work);
-    void on_disk_done(const Work& work);
-    void on_datagram(const Work& work);
 
     // ProcessControl
     bool start(std::uint32_t host) override;
     bool stop(std::uint32_t host) override;
     bool crash(std::uint32_t host, CrashKind kind, CrashShape shape = CrashShape::drawn) override;
-    bool crash_in_step(std::uint32_t host, CrashKind kind, CrashShape shape,
-                       std::uint32_t element) override;
-    void spare(std::uint32_t host, std::uint32_t element) override;
     void call(std::uint32_t host, std::uint32_t element,
               const std::function<bool(sys::Process&)>& task) override;
 
@@ -46,7 +38,36 @@ public:
         return broker::Durability::none;  // a full disk may stop the process
     }
 
+    // ClusterView
+    [[nodiscard]] bool is_serving(std::uint32_t host) const override {
+        return nodes_[host].life.is_serving;
+    }
+    [[nodiscard]] std::uint32_t in_flight(std::uint32_t host, std::uint32_t kinds) const override;
+    [[nodiscard]] std::uint32_t partitions() const override {
+        return static_cast<std::uint32_t>(run_.logs.size());
+    }
+    [[nodiscard]] std::optional<std::uint32_t> leader_of(std::uint32_t partition) const override;
+    [[nodiscard]] const std::vector<broker::BrokerId>& replicas_of(std::uint32_t) const override {
+        return all_;
+    }
+    [[nodiscard]] std::vector<std::uint32_t> voters_of(std::uint32_t partition) const override;
+    [[nodiscard]] std::vector<std::uint32_t> hosts_in_role(TargetKind role,
+                                                           std::uint32_t partition) const override;
+    [[nodiscard]] std::optional<PartitionView> partition_view(
+        std::uint32_t partition) const override;
+    [[nodiscard]] broker::Member member(std::uint32_t host) const override {
+        return {broker::BrokerId{host + 1}, {}};
+    }
+    [[nodiscard]] std::optional<ReplicaSet> newest_members(std::uint32_t partition) const override;
+    [[nodiscard]] Duration largest_election_timeout() const override {
+        return Duration{run_.system.timeout.count()};
+    }
+
 private:
+    void deliver(const Work& work) override;
+    void on_timer(const Work& work);
+    void on_disk_done(const Work& work);
+    void on_datagram(const Work& work);
     /// Runs the fiber through `enter`, and applies what the process did.
     template <class Enter>
     void advance(SystemNode& node, Enter enter);
@@ -61,12 +82,10 @@ private:
     static void destroy(SystemNode& node);
 
     const SystemContext& run_;
-    FaultEngine& faults_;
-    EventHandler& handler_;
     MishapGuard guard_;
     NullDiskWatcher watcher_;
     std::deque<SystemNode> nodes_;
-    Machines machines_;
+    std::vector<broker::BrokerId> all_;
     std::vector<bool> is_catching_up_;  // by host: handle_waiting() is running
 };
 

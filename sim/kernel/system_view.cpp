@@ -1,5 +1,5 @@
 // Derives roles, and work in flight, from the facts that nodes report.
-#include "sim/kernel/system_view.h"
+#include "sim/kernel/system_nodes.h"
 
 #include <algorithm>
 #include <ranges>
@@ -14,49 +14,37 @@ std::vector<std::uint32_t> hosts_of(const std::vector<sys::NodeId>& nodes) {
 
 }  // namespace
 
-SystemView::SystemView(const SystemContext& run, SystemNodes& nodes) : run_{run}, nodes_{nodes} {
-    for (std::uint32_t node = 1; node <= run.config.brokers; ++node) {
-        all_.emplace_back(node);
-    }
-}
-
-std::uint32_t SystemView::in_flight(std::uint32_t host, std::uint32_t kinds) const {
+std::uint32_t SystemNodes::in_flight(std::uint32_t host, std::uint32_t kinds) const {
     if (!is_running(host)) {
         return 0;
     }
-    const DiskOperations& operations = machine(host).disk->operations();
-    std::uint32_t found = 0;
-    auto const add = [&](ArmOn work, bool is_in_flight) {
+    std::uint32_t found = work_of(nodes_[host].host);
+    auto const note = [&](ArmOn work, bool is_in_flight) {
         found |= is_in_flight ? bit_of(work) : 0;
     };
-    for (ArmOn const work : {ArmOn::io_submit, ArmOn::io_done, ArmOn::write}) {
-        add(work, operations.write_in_flight());
-    }
-    add(ArmOn::sync, operations.sync_in_flight());
-    add(ArmOn::queued_request, nodes_[host].life.open_requests > 0);
-    add(ArmOn::recovery, !is_serving(host));
-    add(ArmOn::shutdown, machine(host).running.stopping);
+    note(ArmOn::queued_request, nodes_[host].life.open_requests > 0);
+    note(ArmOn::recovery, !is_serving(host));
     for (const ReportedLogs& copies : run_.logs) {
         const ReportedLog& log = copies.log(host + 1);
-        add(ArmOn::unsent_ack, log.leads && log.stored > log.committed);
-        add(ArmOn::replication,
-            log.leads && std::ranges::any_of(log.members.voters, [&](sys::NodeId voter) {
-                return voter != host + 1 && copies.log(voter).stored < log.last();
-            }));
+        note(ArmOn::unsent_ack, log.leads && log.stored > log.committed);
+        note(ArmOn::replication,
+             log.leads && std::ranges::any_of(log.members.voters, [&](sys::NodeId voter) {
+                 return voter != host + 1 && copies.log(voter).stored < log.last();
+             }));
     }
     return found & kinds;
 }
 
-std::optional<std::uint32_t> SystemView::leader_of(std::uint32_t partition) const {
+std::optional<std::uint32_t> SystemNodes::leader_of(std::uint32_t partition) const {
     return run_.logs[partition].leader().transform([](std::uint32_t node) { return node - 1; });
 }
 
-std::vector<std::uint32_t> SystemView::voters_of(std::uint32_t partition) const {
+std::vector<std::uint32_t> SystemNodes::voters_of(std::uint32_t partition) const {
     return hosts_of(run_.logs[partition].members().voters);
 }
 
-std::vector<std::uint32_t> SystemView::hosts_in_role(TargetKind role,
-                                                     std::uint32_t partition) const {
+std::vector<std::uint32_t> SystemNodes::hosts_in_role(TargetKind role,
+                                                      std::uint32_t partition) const {
     if (role == TargetKind::learner) {
         return hosts_of(run_.logs[partition].members().learners);
     }
@@ -76,7 +64,7 @@ std::vector<std::uint32_t> SystemView::hosts_in_role(TargetKind role,
     })};
 }
 
-std::optional<ReplicaSet> SystemView::newest_members(std::uint32_t partition) const {
+std::optional<ReplicaSet> SystemNodes::newest_members(std::uint32_t partition) const {
     ReplicaSet membership;
     for (sys::NodeId const voter : run_.logs[partition].members().voters) {
         membership.voters.push_back(member(voter - 1));
@@ -87,7 +75,7 @@ std::optional<ReplicaSet> SystemView::newest_members(std::uint32_t partition) co
     return membership;
 }
 
-std::optional<PartitionView> SystemView::partition_view(std::uint32_t partition) const {
+std::optional<PartitionView> SystemNodes::partition_view(std::uint32_t partition) const {
     // The system itself must refuse a request that comes too early, so it always has a watermark.
     return leader_of(partition).transform([&](std::uint32_t leader) {
         return PartitionView{leader, *newest_members(partition), {}, broker::Offset{}};

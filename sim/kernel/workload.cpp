@@ -1,23 +1,18 @@
 // When a step begins, and which producer sends its next message to which partition.
 #include "sim/kernel/workload.h"
 
-#include "faults/engine/fault_engine.h"
-
 #include <algorithm>
 
 namespace brokersim {
 
-Workload::Workload(const RunContext& run, Senders& senders, const TopicControl& topics,
-                   FaultEngine& faults, StepDone step_done)
-    : run_{run},
-      senders_{senders},
-      topics_{topics},
-      faults_{faults},
-      step_done_{std::move(step_done)} {
+Workload::Workload(const RunContext& run) : run_{run} {
+    steps_.reserve(run.config.steps.size());
     for (std::uint32_t step = 0; step < run.config.steps.size(); ++step) {
         steps_.push_back(Step{.random = {run.config.seed, "workload.step", step}});
-        if (run.config.steps[step].trigger.kind == Trigger::Kind::when) {
-            listeners_.push_back(step);
+        if (const Trigger& trigger = run.config.steps[step].trigger;
+            trigger.kind == Trigger::Kind::when) {
+            run.faults.listen(trigger, steps_.back().random,
+                              Work{WorkKind::phase, step_begins, 0, step});
         }
     }
 }
@@ -27,38 +22,11 @@ void Workload::schedule(Duration after, std::uint32_t what, std::uint32_t step) 
 }
 
 void Workload::begin() {
-    began_ = run_.now();
     for (std::uint32_t step = 0; step < steps_.size(); ++step) {
         const Trigger& trigger = run_.config.steps[step].trigger;
         if (trigger.kind != Trigger::Kind::when) {
             schedule(trigger.at, step_begins, step);
         }
-    }
-}
-
-void Workload::on_event(std::string_view event, std::uint32_t host, std::uint64_t times,
-                        std::string_view of, std::optional<std::uint32_t> partition) {
-    for (std::uint32_t const step : listeners_) {
-        on_step_event(step, event, host, times, of, partition);
-    }
-}
-
-void Workload::on_step_event(std::uint32_t step, std::string_view event, std::uint32_t host,
-                             std::uint64_t times, std::string_view of,
-                             std::optional<std::uint32_t> partition) {
-    const Trigger& trigger = run_.config.steps[step].trigger;
-    Step& state = steps_[step];
-    if (state.started || trigger.event != event || run_.phase != Phase::run ||
-        state.seen >= trigger.nth || trigger.partition != partition ||
-        (!trigger.of.empty() && trigger.of != of) || !trigger.awaits_at(run_.now() - began_)) {
-        return;
-    }
-    if (!faults_.source_of(trigger, host, of, state.random)) {
-        return;
-    }
-    state.seen += times;
-    if (state.seen >= trigger.nth) {
-        schedule(trigger.after, step_begins, step);
     }
 }
 
@@ -75,9 +43,9 @@ void Workload::start_step(std::uint32_t step) {
     state.started = true;
     state.left = run_.config.steps[step].messages;
     if (const std::optional<Target>& via = run_.config.steps[step].via) {
-        std::vector<std::uint32_t> const hosts = faults_.resolve(*via, state.random);
+        std::vector<std::uint32_t> const hosts = run_.faults.resolve(*via, state.random);
         if (!hosts.empty()) {
-            senders_.contact(hosts.front());
+            run_.faults.reach().clients.contact(hosts.front());
         }
     }
     produce_next(step);
@@ -105,11 +73,12 @@ void Workload::produce_next(std::uint32_t step) {
     ++turns_;
     Step& state = steps_[step];
     const StepConfig& config = run_.config.steps[step];
-    std::uint32_t const producers = senders_.senders();
+    const FaultReach& reach = run_.faults.reach();
+    std::uint32_t const producers = reach.clients.producers_count();
     if (run_.phase != Phase::run || state.left == 0 || producers == 0) {
         return;
     }
-    const std::vector<std::uint32_t>& existing = topics_.existing_partitions();
+    const std::vector<std::uint32_t>& existing = reach.topics.existing_partitions();
     // The partition of the committed offsets takes no messages, and is never deleted.
     const std::optional<std::uint32_t>& internal = run_.config.offsets_partition;
     auto const partitions = static_cast<std::uint32_t>(existing.size()) - (internal ? 1U : 0U);
@@ -125,11 +94,11 @@ void Workload::produce_next(std::uint32_t step) {
     std::uint32_t const partition =
         existing[internal && existing[place] >= internal ? place + 1 : place];
     ++next_message_;
-    senders_.send_next(producer, partition);
+    reach.clients.send_next(producer, partition);
     if (state.left > 0) {
         schedule(config.interval, step_produces, step);
     } else {
-        step_done_(config.id);
+        run_.faults.tell("step_done", 0, 1, config.id);
     }
 }
 

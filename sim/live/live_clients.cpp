@@ -2,11 +2,10 @@
 #include "sim/live/live_clients.h"
 
 #include "sim/clients/client_clock.h"
+#include "sim/clients/client_roster.h"
 #include "sim/clients/payload.h"
 #include "sim/live/brokers.h"
 #include "sim/live/proxies.h"
-#include "sim/world/announcements.h"
-#include "sim/world/client_set.h"
 
 #include <fmt/core.h>
 
@@ -180,8 +179,8 @@ void LiveProducer::hand_over(std::uint32_t partition) {
 }
 
 void LiveProducer::on_failure(rd_kafka_resp_err_t error) {
-    ++failed_;
-    too_large_ += error == RD_KAFKA_RESP_ERR_MSG_SIZE_TOO_LARGE ? 1U : 0U;
+    ++counts_.failed;
+    counts_.too_large += error == RD_KAFKA_RESP_ERR_MSG_SIZE_TOO_LARGE ? 1U : 0U;
 }
 
 std::string LiveProducer::fatal_error() const {
@@ -192,7 +191,7 @@ std::string LiveProducer::fatal_error() const {
                : fmt::format(
                      "producer p{} stopped with the fatal error {}, and {} of its messages failed: "
                      "{}",
-                     number_ + 1, rd_kafka_err2name(error), failed_, why.data());
+                     number_ + 1, rd_kafka_err2name(error), counts_.failed, why.data());
 }
 
 bool LiveProducer::has_unanswered() const {
@@ -312,9 +311,8 @@ void LiveConsumer::take(const rd_kafka_message_t& message) {
 // -------------------------------------------------------------------------------------------------
 // All clients together
 
-LiveClients::LiveClients(const Setting& setting, const LiveStage& stage,
-                         Announcements& announcements, Observations& observations)
-    : setting_{setting}, proxies_{stage.proxies.get()}, announcements_{announcements} {
+LiveClients::LiveClients(const Setting& setting, const LiveStage& stage, Observations& observations)
+    : setting_{setting}, proxies_{stage.proxies.get()} {
     const RunConfig& config = setting.config;
     std::uint32_t client = 0;
     for (const ProducerConfig& producer : config.producers) {
@@ -337,15 +335,15 @@ void LiveClients::work() {
     for (const std::unique_ptr<LiveProducer>& producer : producers_) {
         producer->work();
         if (std::uint64_t const expired = producer->take_expired(); expired > 0) {
-            announcements_.tell("producer_expired", 0, expired);
+            setting_.faults.tell("producer_expired", 0, expired);
         }
         std::uint64_t const acknowledged = producer->take_acknowledged();
         // On an existing cluster, announce acks to the fault triggers here. Local brokers announce
         // them through their own probes.
         if (proxies_ == nullptr && acknowledged > 0) {
-            announcements_.tell("ack_sent", 0, acknowledged);
+            setting_.faults.tell("ack_sent", 0, acknowledged);
             if (producer->acks() == ProducerAcks::all) {
-                announcements_.tell("ack_all_sent", 0, acknowledged);
+                setting_.faults.tell("ack_all_sent", 0, acknowledged);
             }
         }
     }
@@ -354,10 +352,13 @@ void LiveClients::work() {
     }
 }
 
-void LiveClients::count_failures(RunOutcome& outcome) const {
+SendCounts LiveClients::counts() const {
+    SendCounts sum;
     for (std::uint32_t i = 0; i < producers_count(); ++i) {
-        producers_[i]->count_failures(outcome);
+        sum.failed += producers_[i]->counts().failed;
+        sum.too_large += producers_[i]->counts().too_large;
     }
+    return sum;
 }
 
 std::string LiveClients::fatal_error() const {

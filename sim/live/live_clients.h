@@ -6,11 +6,9 @@
 
 #include "faults/engine/reach.h"
 #include "sim/clients/setting.h"
-#include "sim/kernel/senders.h"
 #include "sim/live/kafka.h"
 #include "sim/live/live_run.h"
 #include "sim/live/observations.h"
-#include "sim/world/outcome.h"
 
 #include <cstdint>
 #include <deque>
@@ -20,8 +18,6 @@
 #include <vector>
 
 namespace brokersim {
-
-class Announcements;
 
 /// One producer, with a backlog of the messages that do not fit into librdkafka's queue yet.
 class LiveProducer final : public KafkaReports {
@@ -44,11 +40,7 @@ public:
     std::uint64_t take_expired() { return std::exchange(expired_, 0); }
     /// Messages that a broker has acknowledged since the last call; always 0 with acks=0.
     std::uint64_t take_acknowledged() { return std::exchange(acknowledged_, 0); }
-    /// Adds the counts of this producer's failed messages to `outcome`.
-    void count_failures(RunOutcome& outcome) const {
-        outcome.failed += failed_;
-        outcome.too_large += too_large_;
-    }
+    [[nodiscard]] const SendCounts& counts() const { return counts_; }
     /// The error after which librdkafka refuses all further messages; empty if there is none.
     [[nodiscard]] std::string fatal_error() const;
     [[nodiscard]] ProducerAcks acks() const { return config_.acks; }
@@ -79,8 +71,7 @@ private:
     std::uint32_t next_sequence_ = 0;
     std::uint64_t expired_ = 0;
     std::uint64_t acknowledged_ = 0;
-    std::uint64_t failed_ = 0;
-    std::uint64_t too_large_ = 0;
+    SendCounts counts_;
 };
 
 /// Reads every partition from its beginning, and again when retention has overtaken it.
@@ -109,10 +100,9 @@ private:
     std::vector<Position> positions_;  // by partition
 };
 
-class LiveClients final : public Senders, public ClientControl {
+class LiveClients final : public ClientControl {
 public:
-    LiveClients(const Setting& setting, const LiveStage& stage, Announcements& announcements,
-                Observations& observations);
+    LiveClients(const Setting& setting, const LiveStage& stage, Observations& observations);
 
     void work();
     [[nodiscard]] bool has_unanswered() const;
@@ -129,21 +119,15 @@ public:
     /// The harness's own producer, which writes to each partition after the faults. It is numbered
     /// after the workload's producers.
     [[nodiscard]] LiveProducer& settler() { return *producers_.back(); }
-    /// Adds the failed messages of the workload's producers to `outcome`.
-    void count_failures(RunOutcome& outcome) const;
     /// The fatal error of the first producer that has one; empty if none has.
     [[nodiscard]] std::string fatal_error() const;
     void stop_consumers() { consumers_.clear(); }
 
-    // Senders
-    [[nodiscard]] std::uint32_t senders() const override { return producers_count(); }
+    // ClientControl
     void send_next(std::uint32_t producer, std::uint32_t partition) override {
         producers_[producer]->send(partition);
     }
-    /// Does nothing: real clients find the leader of a partition whichever broker they ask first.
-    void contact(std::uint32_t broker) override { (void)broker; }
-
-    // ClientControl
+    [[nodiscard]] SendCounts counts() const override;
     [[nodiscard]] std::uint32_t count() const override;
     [[nodiscard]] std::uint32_t producers_count() const override {
         return static_cast<std::uint32_t>(setting_.config.producers.size());
@@ -154,7 +138,6 @@ public:
 private:
     Setting setting_;
     Proxies* proxies_;  // nullptr: clients reach the brokers directly
-    Announcements& announcements_;
     /// The workload's producers, then the harness's own, which writes after the faults.
     std::vector<std::unique_ptr<LiveProducer>> producers_;
     std::vector<std::unique_ptr<LiveConsumer>> consumers_;

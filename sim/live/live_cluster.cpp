@@ -3,7 +3,6 @@
 
 #include "broker_core/posix/machine_tuning.h"
 #include "broker_core/protocol/reassignments.h"
-#include "faults/engine/fault_engine.h"
 #include "sim/live/kafka.h"
 #include "sim/process/exit_code.h"
 
@@ -71,13 +70,11 @@ private:
 }  // namespace
 
 LiveCluster::LiveCluster(const Setting& setting, const LiveStage& stage, const LiveHosts& hosts,
-                         Observations& observations, FaultEngine& faults,
-                         std::function<bool()> has_requests)
+                         Observations& observations, std::function<bool()> has_requests)
     : setting_{setting},
       stage_{stage},
       hosts_{hosts},
       observations_{observations},
-      faults_{faults},
       has_requests_{std::move(has_requests)},
       partitions_(setting.topics.partitions().size()),
       all_(partitions_.size()) {
@@ -181,7 +178,7 @@ void LiveCluster::look_at(std::uint32_t id, const PartitionMetadata& metadata) {
         observations_.happened(
             {LiveEvent::Kind::leader, setting_.now_ns(), *leader + 1, id, replicas.size() == 1});
         setting_.trace.line([&] { return fmt::format("n{} leads {}", *leader + 1, label()); });
-        faults_.on_leader(*leader, id);
+        setting_.faults.on_leader(*leader, id);
         leader_changes_ += partition.last_leader && partition.last_leader != leader ? 1U : 0U;
         partition.last_leader = leader;
     }
@@ -268,7 +265,7 @@ Duration LiveCluster::largest_election_timeout() const {
 bool LiveCluster::administrate(const broker::AdminRequested& request) {
     const auto* const change = std::get_if<broker::ChangeMembers>(&request.what);
     if (change == nullptr) {
-        refuse_live();
+        unsupported();
     }
     return reassign({.partition = request.partition, .to = brokers_of(change->voters)}) ==
            Reply::accepted;

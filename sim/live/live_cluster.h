@@ -28,8 +28,7 @@ public:
 
     /// has_requests: returns whether any client waits for a response.
     LiveCluster(const Setting& setting, const LiveStage& stage, const LiveHosts& hosts,
-                Observations& observations, FaultEngine& faults,
-                std::function<bool()> has_requests);
+                Observations& observations, std::function<bool()> has_requests);
 
     void watch_leaders();
     /// Requires watch_leaders(), and that every partition has had a leader.
@@ -72,32 +71,12 @@ public:
     broker::Member member(std::uint32_t host) const override {
         return setting_.topics.formed_with(broker::BrokerId{host + 1});
     }
-    bool has_new_disk(std::uint32_t) const override { return false; }
-    bool may_hold(std::uint32_t host, std::uint32_t partition) const override {
-        return host < brokers() && partition < partitions();
-    }
     Duration largest_election_timeout() const override;
 
     // TopicControl, AdminControl
     const std::vector<std::uint32_t>& existing_partitions() const override { return all_; }
     bool administrate(const broker::AdminRequested& request) override;
     Reply reassign(const MoveOrder& order) override;
-
-    std::vector<std::uint32_t> hosts_in_role(TargetKind, std::uint32_t) const override {
-        refuse_live();
-    }
-    std::optional<ReplicaSet> newest_members(std::uint32_t) const override { refuse_live(); }
-    std::vector<std::uint32_t> existing_topics() const override { refuse_live(); }
-    std::vector<std::uint32_t> partitions_of(std::uint32_t) const override { refuse_live(); }
-    std::optional<std::uint32_t> topic_named(std::string_view) const override { refuse_live(); }
-    bool create_partition(std::uint32_t, std::uint32_t, std::uint32_t) override { refuse_live(); }
-    bool force_members(std::uint32_t, std::uint32_t, const broker::ForceMembers&,
-                       std::uint32_t) override {
-        refuse_live();
-    }
-    void request(std::uint32_t, std::uint32_t, RequestWord, std::uint64_t) override {
-        refuse_live();
-    }
 
 private:
     struct Partition {
@@ -115,7 +94,6 @@ private:
     const LiveStage& stage_;
     const LiveHosts& hosts_;
     Observations& observations_;
-    FaultEngine& faults_;
     std::function<bool()> has_requests_;
     std::vector<Partition> partitions_;
     std::vector<std::uint32_t> all_;  // the partition ids

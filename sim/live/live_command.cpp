@@ -265,9 +265,8 @@ private:
         outcome.result.seed = seed;
         outcome.result.verdict = RunVerdict::void_run;
         for (const Obstacle& obstacle : plan.obstacles) {
-            outcome.result.void_reasons.push_back(
-                fmt::format("{} (--without {})", obstacle.text, obstacle.word));
-            outcome.result.void_kinds.push_back(VoidReason::fault_refused);
+            outcome.result.add_void(VoidReason::fault_refused,
+                                    fmt::format("{} (--without {})", obstacle.text, obstacle.word));
         }
         return outcome;
     }

@@ -3,7 +3,6 @@
 
 #include "broker_core/protocol/group_admin.h"
 #include "broker_core/protocol/group_offsets.h"
-#include "faults/engine/fault_engine.h"
 #include "sim/process/exit_code.h"
 
 #include <fmt/core.h>
@@ -104,12 +103,10 @@ AdminOutcome set_offsets(const BrokerAddress& coordinator, const std::string& gr
 
 }  // namespace
 
-LiveGroups::LiveGroups(const Setting& setting, const LiveStage& stage, Observations& observations,
-                       FaultEngine& faults)
+LiveGroups::LiveGroups(const Setting& setting, const LiveStage& stage, Observations& observations)
     : setting_{setting},
       brokers_{stage.direct},
       observations_{observations},
-      faults_{faults},
       coordinators_(setting.config.groups.size()) {
     for (const GroupConfig& group : setting.config.groups) {
         names_.push_back(stage.is_own() ? group.name
@@ -208,13 +205,13 @@ bool LiveGroups::look_at(Call& call) {
                  : outcome <= AdminOutcome::unknown ? OpType::info
                                                     : OpType::fail);
     if (outcome != AdminOutcome::unanswered) {
-        faults_.mark_effective(call.element);
+        setting_.faults.mark_effective(call.element);
     }
     setting_.trace.line([&] {
         constexpr std::array texts = {"gets no answer", "gets an error", "is refused",
                                       "finds no group", "succeeds"};
         return fmt::format("the request of fault {} {}",
-                           faults_.elements()[call.element].element.id,
+                           setting_.faults.elements()[call.element].element.id,
                            texts[static_cast<std::size_t>(outcome)]);
     });
     return true;

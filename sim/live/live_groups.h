@@ -16,8 +16,6 @@
 
 namespace brokersim {
 
-class FaultEngine;
-
 enum class AdminOutcome : std::uint8_t {
     unanswered,  // the request may have taken effect
     unknown,     // the answer is an error that leaves that open, too
@@ -29,8 +27,7 @@ enum class AdminOutcome : std::uint8_t {
 /// Groups are indexes into RunConfig::groups.
 class LiveGroups {
 public:
-    LiveGroups(const Setting& setting, const LiveStage& stage, Observations& observations,
-               FaultEngine& faults);
+    LiveGroups(const Setting& setting, const LiveStage& stage, Observations& observations);
 
     /// On an existing cluster the name has the id of the run, so that no other group is touched.
     [[nodiscard]] const std::string& name_of(std::uint32_t group) const { return names_[group]; }
@@ -83,7 +80,6 @@ private:
     Setting setting_;
     const std::vector<BrokerAddress>& brokers_;
     Observations& observations_;
-    FaultEngine& faults_;
     std::vector<std::string> names_;
     std::vector<std::optional<std::uint32_t>> coordinators_;
     std::optional<Poller<std::vector<Coordinator>>> watch_;

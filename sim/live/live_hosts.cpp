@@ -1,9 +1,7 @@
 // Tracks the broker processes, and reports their changes to the fault engine and the history.
 #include "sim/live/live_hosts.h"
 
-#include "faults/engine/fault_engine.h"
 #include "sim/process/exit_code.h"
-#include "sim/world/announcements.h"
 
 #include <fmt/core.h>
 
@@ -39,13 +37,13 @@ void LiveHosts::look_at(std::uint32_t index) {
                   "one",
                   index + 1);
     }
-    announcements_.look(index, host.incarnation, host.seen.probes);
+    triggers_.look(index, host.incarnation, host.seen.probes);
     if (!served && host.serves()) {
         note(index, "accepts clients");
-        announcements_.tell("node_recovered", index);
+        setting_.faults.tell("node_recovered", index);
     }
     if (!host.seen.ended) {
-        return faults_.look(index);
+        return setting_.faults.look(index);
     }
     note(index, "ended: " + *host.seen.ended);
     if (bool const told = host.state == State::stopping; !told || !host.seen.ended_well) {
@@ -64,14 +62,14 @@ void LiveHosts::on_down(std::uint32_t index) {
     host.ended.push_back(NodeLife{index + 1, host.incarnation, host.seen.probes});
     host.state = State::down;
     host.pauses.clear();
-    faults_.on_host_down(index);
-    announcements_.tell("node_down", index);
+    setting_.faults.on_host_down(index);
+    setting_.faults.tell("node_down", index);
 }
 
 void LiveHosts::on_arrival(std::uint32_t host) {
     ++hosts_[host].activity.events;
     for (std::uint32_t const element : hosts_[host].pauses) {
-        faults_.mark_effective(element);
+        setting_.faults.mark_effective(element);
     }
 }
 
@@ -104,7 +102,7 @@ bool LiveHosts::start(std::uint32_t index) {
         observations_.happened({LiveEvent::Kind::restart, setting_.now_ns(), index + 1});
     }
     note(index, "starts");
-    announcements_.tell("node_up", index);
+    setting_.faults.tell("node_up", index);
     return true;
 }
 
@@ -125,7 +123,7 @@ bool LiveHosts::crash(std::uint32_t index, CrashKind /*kind*/, CrashShape /*shap
     }
     brokers_.kill(index);
     host.seen.probes = brokers_.look(index).probes;  // the final counts of the dead process
-    announcements_.look(index, host.incarnation, host.seen.probes);
+    triggers_.look(index, host.incarnation, host.seen.probes);
     observations_.happened({LiveEvent::Kind::crash, setting_.now_ns(), index + 1});
     note(index, "SIGKILL");
     on_down(index);
@@ -136,7 +134,7 @@ bool LiveHosts::crash_in_step(std::uint32_t host, CrashKind kind, CrashShape sha
                               std::uint32_t element) {
     bool const crashed = crash(host, kind, shape);
     if (crashed) {
-        faults_.mark_effective(element);
+        setting_.faults.mark_effective(element);
     }
     return crashed;
 }

@@ -6,22 +6,12 @@
 #include "sim/live/brokers.h"
 #include "sim/live/observations.h"
 #include "sim/rules/violation.h"
-#include "sim/world/outcome.h"
+#include "sim/world/probe_triggers.h"
 
 #include <cstdint>
-#include <stdexcept>
 #include <vector>
 
 namespace brokersim {
-
-class Announcements;
-class FaultEngine;
-
-/// For what only a simulation has. playable.h keeps every fault that needs it out of the plan, so
-/// any call is a bug in the harness.
-[[noreturn]] inline void refuse_live() {
-    throw std::logic_error{"a live run plays a fault that only a simulation can play"};
-}
 
 struct LiveHost {
     enum class State : std::uint8_t { down, up, stopping } state = State::down;
@@ -38,13 +28,10 @@ struct LiveHost {
 
 class LiveHosts final : public ProcessControl, public MachineControl, public DiskControl {
 public:
-    LiveHosts(const Setting& setting, Brokers& brokers, Observations& observations,
-              FaultEngine& faults, Announcements& announcements)
+    LiveHosts(const Setting& setting, Brokers& brokers, Observations& observations)
         : setting_{setting},
           brokers_{brokers},
           observations_{observations},
-          faults_{faults},
-          announcements_{announcements},
           hosts_(setting.config.brokers) {}
 
     [[nodiscard]] const std::vector<LiveHost>& all() const { return hosts_; }
@@ -77,16 +64,6 @@ public:
     bool pause(std::uint32_t host, Time until, std::uint32_t element) override;
     void end_pause(std::uint32_t host, std::uint32_t element) override;
 
-    void limit_memory(std::uint32_t, std::uint64_t, std::uint32_t) override { refuse_live(); }
-    void take_address(std::uint32_t, std::uint32_t, bool) override { refuse_live(); }
-    void stall_disk(std::uint32_t, Time, std::uint32_t) override { refuse_live(); }
-    void end_stall(std::uint32_t, std::uint32_t) override { refuse_live(); }
-    HostClock& clock(std::uint32_t) override { refuse_live(); }
-    void clock_changed(std::uint32_t) override { refuse_live(); }
-    Slowness& slowness(std::uint32_t) override { refuse_live(); }
-    VirtualDisk& disk(std::uint32_t) override { refuse_live(); }
-    [[nodiscard]] broker::Durability durability() const override { refuse_live(); }
-
 private:
     void look_at(std::uint32_t host);
     void on_down(std::uint32_t host);
@@ -96,8 +73,7 @@ private:
     Setting setting_;
     Brokers& brokers_;
     Observations& observations_;
-    FaultEngine& faults_;
-    Announcements& announcements_;
+    ProbeTriggers triggers_{setting_};
     std::vector<LiveHost> hosts_;
     Violations violations_;
 };

@@ -7,7 +7,6 @@
 #include "sim/live/proxies.h"
 #include "sim/process/exit_code.h"
 #include "sim/process/own_executable.h"
-#include "sim/world/announcements.h"
 
 #include <fmt/format.h>
 
@@ -84,15 +83,13 @@ void LiveMembers::Instance::send_orders() const {
 }
 
 LiveMembers::LiveMembers(const Setting& setting, std::string brokers, LiveGroups& groups,
-                         const EarlierRounds& earlier, Observations& observations,
-                         Announcements& announcements)
+                         const EarlierRounds& earlier, Observations& observations)
     : MemberControl{setting.config},
       setting_{setting},
       brokers_{std::move(brokers)},
       groups_{groups},
       earlier_{earlier},
       observations_{observations},
-      announcements_{announcements},
       members_(setting.config.members.size()),
       troubles_(setting.config.groups.size()),
       read_below_(setting.topics.partitions().size()) {}
@@ -185,9 +182,9 @@ void LiveMembers::take(const MemberReport& report) {
         std::int64_t& end = read_below_[report.entries.front().partition];
         end = std::max(end, report.entries.front().offset + 1);
     } else if (report.kind == joining) {
-        announcements_.tell("member_joining", coordinator);
+        setting_.faults.tell("member_joining", coordinator);
     } else if (report.kind == committed || report.kind == recommitted) {
-        announcements_.tell("offsets_committed", coordinator);
+        setting_.faults.tell("offsets_committed", coordinator);
     } else if (report.kind == assigned || report.kind == revoked) {
         std::string text = report.entries.empty() ? "owns nothing" : "owns";
         for (const MemberEntry& entry : report.entries) {
@@ -197,7 +194,7 @@ void LiveMembers::take(const MemberReport& report) {
                            ? text
                            : fmt::format("{} in generation {}", text, report.generation));
         if (report.kind == assigned) {
-            announcements_.tell("member_assigned", coordinator);
+            setting_.faults.tell("member_assigned", coordinator);
         }
     } else if (report.kind == commit_failed) {
         note(instance, "fails to commit: " + report.text);

@@ -15,14 +15,11 @@
 
 namespace brokersim {
 
-class Announcements;
-
 class LiveMembers final : public MemberControl {
 public:
     /// brokers: HOST:PORT, separated by commas.
     LiveMembers(const Setting& setting, std::string brokers, LiveGroups& groups,
-                const EarlierRounds& earlier, Observations& observations,
-                Announcements& announcements);
+                const EarlierRounds& earlier, Observations& observations);
 
     /// Starts the members without a join_after.
     void start_early();
@@ -88,7 +85,6 @@ private:
     LiveGroups& groups_;
     const EarlierRounds& earlier_;
     Observations& observations_;
-    Announcements& announcements_;
     SocketPair reports_;  // one for all instances, so that causes precede their effects
     std::deque<Instance> instances_;
     std::vector<Member> members_;

@@ -2,13 +2,12 @@
 #include "sim/live/live_run.h"
 
 #include "broker_core/posix/amount.h"
-#include "reports/history/history_json.h"
+#include "sim/clients/client_roster.h"
 #include "sim/live/failover.h"
 #include "sim/live/final_read.h"
 #include "sim/live/live_world.h"
 #include "sim/process/exit_code.h"
 #include "sim/run/verdict.h"
-#include "sim/world/client_set.h"
 
 #include <fmt/format.h>
 
@@ -35,7 +34,7 @@ bool is_scripted_roll(const ElementState& state) {
 /// Partitions that have vanished are left out of every wait.
 class LiveRun : private LiveWorld {
 public:
-    explicit LiveRun(const LiveRound& played) : LiveWorld{played} {}
+    using LiveWorld::LiveWorld;
 
     LiveOutcome play() {
         warm_up();
@@ -57,22 +56,13 @@ public:
     }
 
 private:
-    void enter(Phase next, const char* name) {
-        phase = next;
-        trace.event(0, scheduler.now(), 0);
-        trace.line([&] { return fmt::format("-- {}", name); });
-    }
-
     void warm_up() {
-        enter(Phase::warm_up, "start");
+        enter(Phase::warm_up);
         Duration const start_timeout = std::max(round.timeout(), LiveRound::default_timeout);
         for (std::size_t i = 0; i < stage.direct.size(); ++i) {
             if (std::int32_t const id = stage.direct[i].id; std::cmp_not_equal(id, i + 1)) {
                 trace.line([&] { return fmt::format("n{} is broker {}", i + 1, id); });
             }
-        }
-        for (const NodeStart& start : config.starts) {
-            scheduler.push(Time{} + start.at, Work{WorkKind::node_start, start.broker - 1, 0, 0});
         }
         if (!wait_for(start_timeout,
                       [this] { return all_serve() || !hosts.violations().list().empty(); })) {
@@ -107,9 +97,7 @@ private:
     }
 
     void run() {
-        enter(Phase::run, "run");
-        faults.begin(scheduler.now());
-        workload.begin();
+        enter(Phase::run);
         members.begin();
         // End the phase early once the workload and the faults are done: more time would show
         // nothing.
@@ -131,9 +119,8 @@ private:
     }
 
     void settle() {
-        enter(Phase::settle, "heal");
-        faults.end();
-        network.lift_all();
+        enter(Phase::settle);
+        end_faults();
         if (stage.proxies != nullptr) {
             stage.proxies->end_delays();
         }
@@ -259,7 +246,7 @@ private:
     }
 
     void read() {
-        enter(Phase::drain, "drain");
+        enter(Phase::drain);
         clients.stop_consumers();
         FinalRead last{setting, stage.brokers->addresses(), clients_of(config) - 1, round.earlier};
         // Skip unsettled partitions, unless the round is stuck: it then fails anyway, and the logs
@@ -305,31 +292,20 @@ private:
     LiveOutcome judge() {
         LiveOutcome outcome;
         RunResult& result = outcome.result;
-        result.scenario = round.scenario.name;
-        result.seed = round.seed;
-        result.drawn = config.drawn_values;
         result.plan = config.plan;
-        result.virtual_ns = result.wall_ns = scheduler.now().nanoseconds();
-        result.events = scheduler.events();
-        result.violations = hosts.violations().list();
+        result.wall_ns = scheduler.now().nanoseconds();
         result.stuck = stuck_;
-        result.asked = workload.asked();
-        result.never_sent = workload.left_over();
         result.lives = hosts.lives();
-
         reports::History& history = recorder.history();
-        complete_header(round.scenario, round.seed, config, history);
+        complete_header(round.scenario, config, history);
         history.header.recorder = "brokersim live";
         history.config.retention = deletes_records(config);
         history.config.contiguous = false;  // clients do not see the offsets of control records
         history.config.leaders_recorded = true;
-        RunOptions options;
-        options.full_report = true;
-        bool const balanced = judge_history(history, options, result);
-        outcome.history = reports::history_text(history);
-        collect_faults(faults.elements(), result);
+        judge_run(round.scenario, {.full_report = true, .history_json = &outcome.history}, *this,
+                  history, result);
         std::string const deleted = unasked_deletion(result.judgement.sums);
-        Violations of_logs;
+        Violations of_logs = hosts.violations();
         of_logs.at(0, scheduler.now());
         if (!deleted.empty() && stage.is_own()) {
             of_logs.add("B11", 0, [&] { return std::string{deleted}; });
@@ -341,32 +317,22 @@ private:
         if (!clients.has_unanswered() && result.judgement.sums.extra_legal > 0) {
             observations.check_totals(config.run_id, logs_, of_logs);
         }
-        result.violations.insert(result.violations.end(), of_logs.list().begin(),
-                                 of_logs.list().end());
-        collect_ack_gap(round.scenario.expect, history, result);
-        result.send_rates = reports::send_rates(history);
-        collect_violated(result);
-        bool const has_probes = std::any_of(
-            result.lives.begin(), result.lives.end(),
-            [](const NodeLife& life) { return life.probes.count(broker::Probe::ack_sent) > 0; });
-        if (has_probes) {
-            collect_probes(round.scenario, result);
-        }
-        decide(result, Ending{drained_, balanced, false, false});
-        withhold_pass(round.scenario.expect, result);
+        result.violations.insert_range(result.violations.begin(), of_logs.list());
         if (!deleted.empty()) {
             inconclusive_reasons_.push_back(
                 deleted + "; they are lost, unless the cluster's own retention explains it");
-        } else if (std::string why = why_workload_failed(result, history); !why.empty()) {
-            inconclusive_reasons_.push_back(std::move(why));
+        } else if (std::string fatal = clients.fatal_error(); !fatal.empty()) {
+            inconclusive_reasons_.push_back(std::move(fatal));
         }
         judge_failover(outcome);
-        if (!inconclusive_reasons_.empty() && result.verdict != RunVerdict::fail) {
-            result.verdict =
-                result.verdict == RunVerdict::pass ? RunVerdict::inconclusive : result.verdict;
-            result.inconclusive_reasons.insert(result.inconclusive_reasons.begin(),
-                                               inconclusive_reasons_.begin(),
-                                               inconclusive_reasons_.end());
+        result.inconclusive_reasons = inconclusive_reasons_;
+        decide(round.scenario, *this, history,
+               {.drained = drained_,
+                .faults_excuse = stage.is_own(),
+                .has_probes = result.probe(broker::Probe::ack_sent) > 0},
+               result);
+        if (result.verdict == RunVerdict::fail) {
+            result.inconclusive_reasons.clear();
         }
         outcome.has_recovered = has_recovered_;
         outcome.has_vanished = cluster.has_any_vanished();
@@ -411,19 +377,6 @@ private:
         }
     }
 
-    /// Why too little of the workload succeeded for a verdict; empty if enough did.
-    [[nodiscard]] std::string why_workload_failed(const RunResult& result,
-                                                  const reports::History& history) const {
-        if (std::string fatal = clients.fatal_error(); !fatal.empty()) {
-            return fatal;
-        }
-        RunOutcome counts;
-        counts.asked = result.asked;
-        counts.never_sent = result.never_sent;
-        clients.count_failures(counts);
-        return why_unstored(round.scenario, counts, history, result.judgement, stage.is_own());
-    }
-
     /// Describes records that the brokers deleted although the scenario has no retention or
     /// deletion; empty if there are none. The judge cannot report them, since it excuses every
     /// message below the log start.
@@ -454,7 +407,8 @@ private:
 }  // namespace
 
 LiveOutcome play_live(const LiveRound& round) {
-    return LiveRun{round}.play();
+    Trace trace{&round.timeline};
+    return LiveRun{round, trace}.play();
 }
 
 }  // namespace brokersim

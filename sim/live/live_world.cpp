@@ -3,8 +3,8 @@
 #include "sim/live/live_world.h"
 
 #include "faults/engine/reach.h"
+#include "sim/clients/client_roster.h"
 #include "sim/process/exit_code.h"
-#include "sim/world/client_set.h"
 
 #include <fmt/core.h>
 
@@ -22,37 +22,21 @@ bool is_next_message(const Work& work) {
 
 }  // namespace
 
-LiveWorld::LiveWorld(const LiveRound& played)
-    : round{played},
-      config{round.adapted.config},
+LiveWorld::LiveWorld(const LiveRound& played, Trace& to)
+    : PhasedRun{played.adapted.config, clients_of(played.adapted.config), to},
+      round{played},
       topics{config.topics, config.brokers, {}, true},
-      trace{&round.timeline},
-      scheduler{config.seed},
-      network{config.seed,    config.brokers,        clients_of(config),
-              config.latency, config.client_latency, scheduler},
       recorder{config.run_id, topics, clients_of(config)},
-      setting{{config, phase, trace, scheduler, network}, topics, recorder},
+      setting{context(), topics, recorder},
       observations{recorder, round.earlier},
       stage{round.build(setting, [this](std::uint32_t host) { hosts.on_arrival(host); })},
-      hosts{setting, *stage.brokers, observations, faults, announcements},
-      cluster{setting,      stage,  hosts,
-              observations, faults, [this] { return clients.has_unanswered(); }},
-      clients{setting, stage, announcements, observations},
-      groups{setting, stage, observations, faults},
-      members{setting,      stage.brokers->addresses(), groups, round.earlier, observations,
-              announcements},
-      faults{config.plan,
-             config.limits,
-             config.seed,
-             FaultReach{cluster, hosts, hosts, hosts, cluster, clients, network, scheduler, nullptr,
-                        nullptr, &cluster, config.members.empty() ? nullptr : &members},
-             trace,
-             [this](std::string_view event, std::uint32_t host, std::string_view fault) {
-                 announcements.tell(event, host, 1, fault);
-             }},
-      workload{setting, clients, cluster, faults,
-               [this](std::string_view step) { announcements.tell("step_done", 0, 1, step); }},
-      announcements{config, faults, workload} {
+      hosts{setting, *stage.brokers, observations},
+      cluster{setting, stage, hosts, observations, [this] { return clients.has_unanswered(); }},
+      clients{setting, stage, observations},
+      groups{setting, stage, observations},
+      members{setting, stage.brokers->addresses(), groups, round.earlier, observations} {
+    faults.connect({cluster, hosts, hosts, hosts, cluster, clients, network, scheduler, nullptr,
+                    nullptr, &cluster, config.members.empty() ? nullptr : &members});
     stage.brokers->during_commands([this] { turn_during_command(); });
 }
 
@@ -97,7 +81,6 @@ void LiveWorld::turn_during_command() {
     in_commands_ = in_commands_ + passed;
     scheduler.postpone(passed, [](const Work& work) { return !is_next_message(work); });
     faults.postpone(passed);
-    workload.postpone(passed);
     while (scheduler.next_time() <= now) {
         Work const work = scheduler.pop();
         if (is_next_message(work)) {
@@ -134,11 +117,7 @@ void LiveWorld::play_fault(const Work& work) {
     const ElementState& state = faults.elements()[work.target];
     bool const was_active = state.active;
     bool const was_scheduled = state.fate == ElementFate::scheduled;
-    if (work.kind == WorkKind::fault_fire) {
-        faults.on_fire(work.target);
-    } else {
-        faults.on_end(work.target);
-    }
+    play_script(work);
     bool const begins =
         was_scheduled && (state.fate == ElementFate::fired || state.fate == ElementFate::effective);
     if (begins || (was_active && state.done)) {
@@ -155,11 +134,7 @@ void LiveWorld::play_step(const Work& work) {
         scheduler.push(limit.next(), work);
         return;
     }
-    if (is_next_message(work)) {
-        workload.produce_next(work.payload);
-    } else {
-        workload.start_step(work.payload);  // sends the workload step's first message
-    }
+    play_script(work);  // sends one message, also at the start of a step
     limit.count(real_time());
 }
 
@@ -171,9 +146,7 @@ void LiveWorld::poll_clients() {
     clients.work();
     members.work();
     groups.look();
-    for (std::uint32_t const element : network.links().take_effective()) {
-        faults.mark_effective(element);
-    }
+    credit_links();
     observations.take_events();
 }
 

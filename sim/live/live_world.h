@@ -5,24 +5,20 @@
 // suspended: faults keep their order and spacing, and an outage lasts as long as the scenario says.
 #pragma once
 
-#include "faults/engine/fault_engine.h"
-#include "sim/kernel/workload.h"
+#include "sim/kernel/phased_run.h"
 #include "sim/live/live_clients.h"
 #include "sim/live/live_cluster.h"
 #include "sim/live/live_members.h"
 #include "sim/live/proxies.h"
-#include "sim/world/announcements.h"
 
 #include <chrono>
 
 namespace brokersim {
 
-class LiveWorld {
+class LiveWorld : public PhasedRun {
 public:
-    explicit LiveWorld(const LiveRound& played);
-    LiveWorld(const LiveWorld&) = delete;
-    LiveWorld& operator=(const LiveWorld&) = delete;
-    ~LiveWorld() { stage.brokers->during_commands({}); }
+    LiveWorld(const LiveRound& played, Trace& to);
+    ~LiveWorld() override { stage.brokers->during_commands({}); }
 
     /// Runs the loop until the condition holds, and returns whether it did within `timeout`. Time
     /// spent in the user's commands does not count.
@@ -32,12 +28,7 @@ public:
 
     // Some parts keep references to later ones, and use them only during the run.
     const LiveRound& round;
-    const RunConfig& config;
-    Phase phase = Phase::warm_up;
     broker::Topics topics;
-    Trace trace;
-    Scheduler scheduler;
-    VirtualNetwork network;  // only its link table is used; it carries no messages
     Recorder recorder;
     Setting setting;
     Observations observations;
@@ -47,9 +38,6 @@ public:
     LiveClients clients;
     LiveGroups groups;
     LiveMembers members;
-    FaultEngine faults;
-    Workload workload;
-    Announcements announcements;
 
 private:
     [[nodiscard]] Time real_time() const;

@@ -2,8 +2,8 @@
 #include "sim/live/proxies.h"
 
 #include "broker_core/base/bytes.h"
+#include "sim/clients/client_roster.h"
 #include "sim/process/exit_code.h"
-#include "sim/world/client_set.h"
 
 #include <fmt/core.h>
 

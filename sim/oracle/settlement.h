@@ -21,8 +21,8 @@ namespace brokersim {
 
 class Settlement {
 public:
-    Settlement(Oracle& oracle, KafkaClients& clients, const FaultEngine& faults)
-        : standstill{oracle, faults},
+    Settlement(Oracle& oracle, KafkaClients& clients)
+        : standstill{oracle},
           oracle_{oracle},
           clients_{clients},
           groups_{oracle},

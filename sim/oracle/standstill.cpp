@@ -1,7 +1,6 @@
 // Finds and names the damage that leaves a partition without a quorum.
 #include "sim/oracle/standstill.h"
 
-#include "faults/engine/fault_engine.h"
 #include "faults/fault_type.h"
 
 #include <algorithm>
@@ -10,7 +9,7 @@ namespace brokersim {
 
 std::string Standstill::damage_of(const Host& host) const {
     std::string names;
-    for (const ElementState& state : faults_.elements()) {
+    for (const ElementState& state : oracle_.faults.elements()) {
         if (state.fate != ElementFate::effective && state.fate != ElementFate::fired) {
             continue;
         }

@@ -9,13 +9,10 @@
 
 namespace brokersim {
 
-class FaultEngine;
-
 class Standstill {
 public:
-    Standstill(const Oracle& oracle, const FaultEngine& faults)
+    explicit Standstill(const Oracle& oracle)
         : oracle_{oracle},
-          faults_{faults},
           excuses_(oracle.topics.partitions().size()),
           deadlocks_(excuses_.size()) {}
 
@@ -42,7 +39,6 @@ private:
     [[nodiscard]] std::string damage_of(const Host& host) const;
 
     const Oracle& oracle_;
-    const FaultEngine& faults_;
     std::vector<std::string> excuses_;    // by partition
     std::vector<std::string> deadlocks_;  // by partition
 };

@@ -15,6 +15,7 @@
 #include <algorithm>
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -36,6 +37,16 @@ struct Violation {
     // The entry of a log that it is about; index 0: none.
     std::uint32_t partition = 0;
     std::uint64_t index = 0;
+    reports::Exhibit exhibit = {};
+};
+
+/// Why the cluster did not settle in time.
+struct Stuck {
+    std::string id;  // the id of the broken liveness rule, L1 to L4
+    std::string text;
+    std::uint64_t event = 0;  // the number of the event at which the settle phase gave up
+    broker::Time at;
+    std::optional<broker::PartitionId> partition = {};  // if the failure concerns only one
     reports::Exhibit exhibit = {};
 };
 

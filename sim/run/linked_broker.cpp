@@ -16,11 +16,14 @@ RunResult play_broker(const Scenario& scenario, const RunConfig& config, const R
     if (trace.observer() != nullptr) {
         trace.observer()->on_history(world.recorder().history());
     }
-    world.run();
-    return result_of(
-        scenario, config, options, trace,
-        {world.outcome(), world.violations(), world.faults(), world.recorder().history(),
-         spilling.file != nullptr, [&world] { return world.imbalance(); }});
+    World::End const end = world.run();
+    RunResult result;
+    Ending const ending = world.report(end, result);
+    conclude(scenario, options,
+             {world, end, ending, world.violations(), world.recorder().history(),
+              spilling.file != nullptr, [&world] { return world.imbalance(); }},
+             result);
+    return result;
 }
 
 }  // namespace

@@ -2,14 +2,12 @@
 #pragma once
 
 #include "reports/history.h"
+#include "sim/kernel/event_loop.h"
 #include "sim/run.h"
-#include "sim/world/outcome.h"
 
 #include <functional>
 
 namespace brokersim {
-
-class FaultEngine;
 
 /// The spill file in the options, else a new one from spill_runs_with(); nullptr if there is
 /// neither.
@@ -17,19 +15,19 @@ std::shared_ptr<SpillFile> spill_file_for(const RunOptions& options);
 
 /// The inputs of the verdict, from the broker or from another system.
 struct Played {
-    RunOutcome outcome;
+    const EventLoop& loop;
+    EventLoop::End end;
+    Ending ending;
     const Violations& violations;
-    const FaultEngine& faults;
     reports::History& history;
     bool is_spilled = false;
     /// Describes how the clients' own counts differ from the history; empty if they do not.
     std::function<std::string()> imbalance = [] { return std::string{}; };
-    reports::CheckCounts system_probes = {};
 };
 
 /// Judges the history, and decides the verdict.
-RunResult result_of(const Scenario& scenario, const RunConfig& config, const RunOptions& options,
-                    const Trace& trace, Played played);
+void conclude(const Scenario& scenario, const RunOptions& options, Played played,
+              RunResult& result);
 
 /// Runs and judges, without a diagnosis of failures. observer: sees the run; nullptr: none. Uses
 /// all options except `observer`, `diagnose`, `timeline` and `excerpt`.

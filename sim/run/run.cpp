@@ -183,8 +183,8 @@ RunResult run_once(const Scenario& scenario, std::uint64_t seed, const RunOption
         refused.scenario = scenario.name;
         refused.seed = seed;
         refused.verdict = RunVerdict::void_run;
-        add_void(refused, VoidReason::fault_refused,
-                 "run_once cannot plant " + scenario.plant + "; `brokersim run` can");
+        refused.add_void(VoidReason::fault_refused,
+                         "run_once cannot plant " + scenario.plant + "; `brokersim run` can");
         return refused;
     }
     if (options.timeline != nullptr) {

@@ -1,6 +1,7 @@
 // Faults, probes and violations of a run, and the verdict that follows from them.
 #include "sim/run/verdict.h"
 
+#include "reports/history/history_json.h"
 #include "reports/judge.h"
 #include "sim/run/stages.h"
 
@@ -126,13 +127,7 @@ std::string_view why_unproven(const reports::Judgement& judgement) {
                                              : "nothing was acknowledged, and nothing was read";
 }
 
-}  // namespace
-
-void add_void(RunResult& result, VoidReason kind, std::string text) {
-    result.void_kinds.push_back(kind);
-    result.void_reasons.push_back(std::move(text));
-}
-
+/// Records the outcome of each fault. A scripted fault without an effect makes the run void.
 void collect_faults(const std::vector<ElementState>& elements, RunResult& result) {
     for (const ElementState& state : elements) {
         const Element& element = state.element;
@@ -161,27 +156,28 @@ void collect_faults(const std::vector<ElementState>& elements, RunResult& result
         }
         if (element.scripted && !element.may_miss && !effective) {
             bool const refused = !state.refusal.empty();
-            add_void(result, refused ? VoidReason::fault_refused : VoidReason::fault_without_effect,
-                     refused ? fmt::format("fault {} ({}) was refused: {}", element.id,
-                                           name_of(element.kind), state.refusal)
-                             : fmt::format("fault {} ({}) never took effect: {}", element.id,
-                                           name_of(element.kind), why_idle(state)));
+            result.add_void(refused ? VoidReason::fault_refused : VoidReason::fault_without_effect,
+                            refused ? fmt::format("fault {} ({}) was refused: {}", element.id,
+                                                  name_of(element.kind), state.refusal)
+                                    : fmt::format("fault {} ({}) never took effect: {}", element.id,
+                                                  name_of(element.kind), why_idle(state)));
         } else if (element.scripted && !element.may_miss && state.refused_in_part) {
-            add_void(
-                result, VoidReason::fault_refused,
+            result.add_void(
+                VoidReason::fault_refused,
                 fmt::format("fault {} ({}) struck {}, and the rest was refused: {}", element.id,
                             name_of(element.kind), result.faults.back().target, state.refusal));
         }
     }
     for (const FaultCount& count : result.fault_counts) {
         if (count.due > 0 && count.effective == 0) {
-            add_void(result, VoidReason::fault_without_effect,
-                     fmt::format("{} of kind {} fired and none took effect", count.due,
-                                 name_of(count.kind)));
+            result.add_void(VoidReason::fault_without_effect,
+                            fmt::format("{} of kind {} fired and none took effect", count.due,
+                                        name_of(count.kind)));
         }
     }
 }
 
+/// Finds the longest time without an acknowledgement, and checks its bound (L12).
 void collect_ack_gap(const ExpectSpec& expect, const reports::History& history, RunResult& result) {
     result.ack_gap = reports::longest_ack_gap(history);
     if (!expect.max_ack_gap) {
@@ -215,9 +211,13 @@ void collect_violated(RunResult& result) {
     }
 }
 
-std::string why_unstored(const Scenario& scenario, const RunOutcome& outcome,
-                         const reports::History& history, const reports::Judgement& judgement,
+/// Explains why the workload stored nothing and so proves nothing; empty if that is not the case.
+/// The judge cannot tell, because the settle phase sends messages of its own. Scenarios whose
+/// faults may starve the workload, or that expect refusals, are exempt.
+std::string why_unstored(const Scenario& scenario, const RunResult& result,
+                         const SendCounts& counts, const reports::History& history,
                          bool faults_excuse) {
+    const reports::Judgement& judgement = result.judgement;
     // With acks=0 no send reports failure, so excused losses count as dropped messages. Not so
     // under retention, where a missing message may have been stored and then deleted.
     std::uint64_t const dropped = judgement.sums.handed > 0 && !history.config.retention
@@ -226,34 +226,35 @@ std::string why_unstored(const Scenario& scenario, const RunOutcome& outcome,
     const FaultSpec& faults = scenario.faults;
     bool const has_faults = faults.swarm || !faults.random.empty() || !faults.script.empty();
     bool const has_begun = scenario.workload.steps.empty() ||
-                           outcome.unstarted_steps.size() < scenario.workload.steps.size();
-    if (outcome.asked == 0 || outcome.never_sent + outcome.failed + dropped < outcome.asked ||
-        (has_faults && faults_excuse && has_begun && outcome.too_large == 0) ||
+                           result.unstarted_steps.size() < scenario.workload.steps.size();
+    if (result.asked == 0 || result.never_sent + counts.failed + dropped < result.asked ||
+        (has_faults && faults_excuse && has_begun && counts.too_large == 0) ||
         std::ranges::count(scenario.expect.reaches, name_of(broker::Probe::produce_refused)) > 0) {
         return {};
     }
     return fmt::format("no message of the workload was stored: {} failed, {} were never sent{}",
-                       outcome.failed + dropped, outcome.never_sent,
-                       outcome.too_large > 0 ? "; brokers refused batches as too large"
-                       : has_begun           ? ""
-                                             : "; no step began");
+                       counts.failed + dropped, result.never_sent,
+                       counts.too_large > 0 ? "; brokers refused batches as too large"
+                       : has_begun          ? ""
+                                            : "; no step began");
 }
 
+/// Checks the probes. A required probe that no broker reached makes the run void.
 void collect_probes(const Scenario& scenario, RunResult& result) {
     for (const std::string& name : scenario.expect.reaches) {
         std::optional<broker::Probe> const probe = broker::probe_named(name);
         if (!(probe && result.probe(*probe) > 0) &&
             !std::ranges::contains(result.notes_hit, name)) {
-            add_void(result, VoidReason::probe_not_reached,
-                     fmt::format("probe {} was never reached", name));
+            result.add_void(VoidReason::probe_not_reached,
+                            fmt::format("probe {} was never reached", name));
         }
     }
     for (const Stage& stage : stages) {
         if (stage.needed_by && result.probe(*stage.needed_by) > 0 &&
             result.probe(stage.probe) == 0) {
-            add_void(result, VoidReason::probe_not_reached,
-                     fmt::format("{}: acks were answered, and {} was never reached", stage.id,
-                                 broker::name_of(stage.probe)));
+            result.add_void(VoidReason::probe_not_reached,
+                            fmt::format("{}: acks were answered, and {} was never reached",
+                                        stage.id, broker::name_of(stage.probe)));
         }
     }
     for (const NodeLife& life : result.lives) {
@@ -272,29 +273,7 @@ void collect_probes(const Scenario& scenario, RunResult& result) {
     }
 }
 
-void decide(RunResult& result, const Ending& ending) {
-    if (ending.hung) {
-        add_once(result.violated, "L5");
-    }
-    if (!ending.balanced) {
-        result.verdict = RunVerdict::void_run;
-    } else if (!result.violated.empty()) {
-        result.verdict = RunVerdict::fail;
-    } else if (!result.void_reasons.empty()) {
-        result.verdict = RunVerdict::void_run;
-    } else if (!ending.drained ||
-               (result.judgement.verdict == reports::Verdict::inconclusive &&
-                !(result.judgement.count(Code::vacuous) > 0 ? ending.all_excused
-                                                            : ending.has_traced_acks))) {
-        result.verdict = RunVerdict::inconclusive;
-        result.inconclusive_reasons.emplace_back(ending.drained
-                                                     ? why_unproven(result.judgement)
-                                                     : "not every partition was read to its end");
-    } else {
-        result.verdict = RunVerdict::pass;
-    }
-}
-
+/// Makes a run inconclusive that passes only because a property that it names is excused.
 void withhold_pass(const ExpectSpec& expect, RunResult& result) {
     const reports::Sums& sums = result.judgement.sums;
     for (const auto& [property, count, what] :
@@ -310,13 +289,14 @@ void withhold_pass(const ExpectSpec& expect, RunResult& result) {
     }
 }
 
-void complete_header(const Scenario& scenario, std::uint64_t seed, const RunConfig& config,
-                     reports::History& history) {
+}  // namespace
+
+void complete_header(const Scenario& scenario, const RunConfig& config, reports::History& history) {
     // Otherwise `check` would infer gaps in the recording, and excuse what the run's judge did not.
     constexpr reports::Choice known = reports::Choice::no;
     history.config.unknown = {known, known, known, known};
     history.header.scenario = scenario.name;
-    history.header.seed = fmt::format("{:#x}", seed);
+    history.header.seed = fmt::format("{:#x}", config.seed);
     history.header.recorder = "brokersim";
     history.config.acks = reports::Acks::all;
     history.config.idempotent = false;  // idempotence is recorded per send instead
@@ -328,24 +308,74 @@ void complete_header(const Scenario& scenario, std::uint64_t seed, const RunConf
     }
 }
 
-bool judge_history(const reports::History& history, const RunOptions& options, RunResult& result) {
-    if (!options.judge) {
-        return true;
+void judge_run(const Scenario& scenario, const RunOptions& options, const PhasedRun& run,
+               const reports::History& history, RunResult& result) {
+    SendCounts const counts = run.faults.reach().clients.counts();
+    result.scenario = scenario.name;
+    result.seed = run.config.seed;
+    result.drawn = run.config.drawn_values;
+    result.events = run.scheduler.events();
+    result.virtual_ns = run.scheduler.now().nanoseconds();
+    result.asked = run.workload.asked();
+    result.never_sent = run.workload.left_over() + counts.never_sent;
+    result.retries = counts.retries;
+    result.unstarted_steps = run.workload.unstarted();
+    if (options.judge) {
+        auto judgement = reports::judge_packed(history);
+        result.judged = judgement.has_value();
+        if (judgement) {
+            result.judgement = std::move(*judgement);
+        } else {
+            result.add_void(VoidReason::broken_accounting,
+                            "broken accounting: " + judgement.error().text);
+        }
+        collect_ack_gap(scenario.expect, history, result);
     }
-    std::expected<reports::Judgement, reports::JudgeError> judgement =
-        reports::judge_packed(history);
-    if (!judgement) {
-        add_void(result, VoidReason::broken_accounting,
-                 "broken accounting: " + judgement.error().text);
-        return false;
-    }
-    result.judgement = std::move(*judgement);
     // Assesses how far the history can be trusted only if a report will be printed.
-    if (result.judgement.verdict != reports::Verdict::pass || options.full_report) {
+    if (result.judged &&
+        (result.judgement.verdict != reports::Verdict::pass || options.full_report)) {
         result.trust = reports::assess_trust(history, result.judgement);
     }
-    result.judged = true;
-    return true;
+    if (options.full_report) {
+        result.send_rates = reports::send_rates(history);
+    }
+    if (options.history_json != nullptr) {
+        *options.history_json = reports::history_text_within(history, options.history_bytes_max);
+    }
+}
+
+void decide(const Scenario& scenario, const PhasedRun& run, const reports::History& history,
+            const Ending& ending, RunResult& result) {
+    bool const is_unbalanced =
+        std::ranges::contains(result.void_kinds, VoidReason::broken_accounting);
+    collect_faults(run.faults.elements(), result);
+    collect_violated(result);
+    if (ending.has_probes) {
+        collect_probes(scenario, result);
+    }
+    if (ending.hung) {
+        add_once(result.violated, "L5");
+    }
+    if (!result.violated.empty() || !result.void_reasons.empty()) {
+        result.verdict =
+            result.violated.empty() || is_unbalanced ? RunVerdict::void_run : RunVerdict::fail;
+        return;
+    }
+    std::vector<std::string>& reasons = result.inconclusive_reasons;
+    if (std::string unstored = why_unstored(scenario, result, run.faults.reach().clients.counts(),
+                                            history, ending.faults_excuse);
+        !unstored.empty()) {
+        reasons.push_back(std::move(unstored));
+    }
+    if (!ending.drained) {
+        reasons.emplace_back("not every partition was read to its end");
+    } else if (result.judgement.verdict == reports::Verdict::inconclusive &&
+               !(result.judgement.count(Code::vacuous) > 0 ? ending.all_excused
+                                                           : ending.has_traced_acks)) {
+        reasons.emplace_back(why_unproven(result.judgement));
+    }
+    result.verdict = reasons.empty() ? RunVerdict::pass : RunVerdict::inconclusive;
+    withhold_pass(scenario.expect, result);
 }
 
 bool acked_without_append(const broker::Probes& probes) {

@@ -1,5 +1,10 @@
-// Cross-checks the harness's own counts of acknowledgements and records (rules W2 and W4).
-#include "sim/world/accounting.h"
+// Cross-checks between the simulator's own counters and the clients' history. A mismatch is a bug
+// in the harness, and invalidates any verdict about the run.
+//
+//   W2  successful produce responses delivered = sends recorded as successful + late responses
+//       for batches that their producer had already given up.
+//   W4  committed records in the offset range of the final read = records that were read.
+#include "sim/world/world.h"
 
 #include <fmt/core.h>
 
@@ -7,8 +12,9 @@
 
 namespace brokersim {
 
-std::string imbalance(const Oracle& oracle, const ClientSet& clients) {
-    if (!oracle.enabled()) {
+std::string World::imbalance() const {
+    const ClientSet& clients = cluster_.clients;
+    if (!oracle_.enabled()) {
         return {};  // without the checks there are no counts to compare
     }
     std::vector<reports::ProcessId> unanswered;
@@ -17,11 +23,11 @@ std::string imbalance(const Oracle& oracle, const ClientSet& clients) {
     for (std::uint32_t i = 0; i < clients.producers().size(); ++i) {
         told += clients.producers()[i]->counts().late_successes;
         implicit += clients.producers()[i]->counts().implicit_acks;
-        if (oracle.config.producers[i].acks == ProducerAcks::none) {
-            unanswered.push_back(oracle.recorder.process(i));
+        if (oracle_.config.producers[i].acks == ProducerAcks::none) {
+            unanswered.push_back(oracle_.recorder.process(i));
         }
     }
-    const reports::History& history = oracle.recorder.history();
+    const reports::History& history = oracle_.recorder.history();
     for (const reports::History::Op& op : history.ops()) {
         if (op.kind == reports::OpKind::send && op.type == reports::OpType::ok) {
             bool const asked =
@@ -37,14 +43,15 @@ std::string imbalance(const Oracle& oracle, const ClientSet& clients) {
             continue;
         }
         std::uint64_t const read = std::uint64_t{drain.records.count} + drain.corrupt.count;
-        for (const broker::PartitionInfo& info : oracle.topics.partitions()) {
+        for (const broker::PartitionInfo& info : oracle_.topics.partitions()) {
             std::uint64_t const held =
-                oracle.recorder.key(info.id.value()) != op.key
+                oracle_.recorder.key(info.id.value()) != op.key
                     ? read
-                    : oracle.model()[info.id].committed.records_between(drain.start, drain.hw);
+                    : oracle_.model()[info.id].committed.records_between(drain.start, drain.hw);
             if (held != read) {
                 return fmt::format("W4: {} has {} committed records in [{}, {}); {} were read",
-                                   oracle.topics.label(info.id), held, drain.start, drain.hw, read);
+                                   oracle_.topics.label(info.id), held, drain.start, drain.hw,
+                                   read);
             }
         }
     }

@@ -2,8 +2,6 @@
 #include "sim/world/client_set.h"
 
 #include "broker_core/broker/fate.h"
-#include "faults/engine/fault_engine.h"
-#include "sim/world/announcements.h"
 
 #include <algorithm>
 
@@ -29,18 +27,13 @@ void number_attempts(RequestTag& tag, std::uint32_t connection, std::uint64_t sl
 
 }  // namespace
 
-ClientSet::ClientSet(Oracle& oracle, FaultEngine& faults, Announcements& announcements)
-    : KafkaClients{oracle, [&faults](std::uint32_t element) { faults.mark_effective(element); }},
-      oracle_{oracle},
-      announcements_{announcements} {}
-
 // ---------------------------------------------------------------------------------------------
 // Events from the network
 
 void ClientSet::on_response(const Work& work) {
     FrameInFlight const frame = setting_.network.connections().take_frame(work.payload);
     if (!receive(work.target, frame)) {
-        announcements_.tell("response_lost", setting_.network.connections().at(work.target).broker);
+        oracle_.faults.tell("response_lost", setting_.network.connections().at(work.target).broker);
         return;
     }
     successes_delivered_ += frame.successes;
@@ -94,10 +87,6 @@ void ClientSet::close(std::uint32_t connection) {
                          host.is_idle(setting_.now()) && !may_lack_space});
     }
     KafkaClients::close(connection);
-}
-
-void ClientSet::happened(std::string_view event, std::uint32_t broker) {
-    announcements_.tell(event, broker);
 }
 
 }  // namespace brokersim

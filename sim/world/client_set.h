@@ -10,12 +10,9 @@
 
 namespace brokersim {
 
-class Announcements;
-class FaultEngine;
-
 class ClientSet final : public KafkaClients {
 public:
-    ClientSet(Oracle& oracle, FaultEngine& faults, Announcements& announcements);
+    explicit ClientSet(Oracle& oracle) : KafkaClients{oracle}, oracle_{oracle} {}
 
     void on_response(const Work& work);
     void on_created(std::uint32_t partition);
@@ -31,11 +28,12 @@ public:
     [[nodiscard]] bool was_deleted(std::uint32_t partition) const override {
         return oracle_.life(PartitionId{partition}).is_deleted;
     }
-    void happened(std::string_view event, std::uint32_t broker) override;
+    void happened(std::string_view event, std::uint32_t broker) override {
+        oracle_.faults.tell(event, broker);
+    }
 
 private:
     Oracle& oracle_;
-    Announcements& announcements_;
     std::optional<Time> calm_since_;
     std::uint64_t successes_delivered_ = 0;
 };

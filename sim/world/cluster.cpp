@@ -1,8 +1,6 @@
 // Builds the hosts, and finds their roles in a partition and the work that they have in flight.
 #include "sim/world/cluster.h"
 
-#include "faults/engine/reach.h"
-
 #include <algorithm>
 
 namespace brokersim {
@@ -46,24 +44,24 @@ bool any_peer(const Raft& raft, Holds holds) {
 
 }  // namespace
 
-Cluster::Cluster(Oracle& oracle, Hosts& hosts, FaultEngine& faults)
-    : oracle_{oracle}, hosts_{hosts}, idle_after_(oracle.config.brokers) {
-    const RunConfig& config = oracle.config;
+Cluster::Cluster(const Setting& setting, bool checks_invariants)
+    : Machines{setting},
+      oracle_{setting, hosts_, checks_invariants},
+      idle_after_(setting.config.brokers) {
+    const RunConfig& config = setting.config;
     std::vector<HostSpec> specs;
     for (std::uint32_t i = 0; i < config.brokers; ++i) {
         specs.push_back({i + 1, config.clocks[i], config.seed});
     }
-    hosts = Hosts(specs.begin(), specs.end());
+    hosts_ = Hosts(specs.begin(), specs.end());
     for (std::uint32_t i = 0; i < config.brokers; ++i) {
-        Host& host = hosts[i];
-        host.schedule = std::make_unique<DiskSchedule>(oracle, host, faults);
-        host.disk = std::make_unique<VirtualDisk>(
-            config.seed, i + 1, *host.schedule, oracle.truth(),
+        Host& host = hosts_[i];
+        add(host, oracle_.truth(),
             DiskSpec{traits_of(config.disks[i].profile), config.disks[i].capacity,
-                     config.disks[i].sector, open_files_for(oracle.topics.partitions().size()),
+                     config.disks[i].sector, open_files_for(oracle_.topics.partitions().size()),
                      config.disks[i].reserve});
-        host.disk_uuid = oracle.topics.formed_with(broker::BrokerId{i + 1}).disk;
-        oracle.truth().identify(host.number, host.disk_uuid);
+        host.disk_uuid = oracle_.topics.formed_with(broker::BrokerId{i + 1}).disk;
+        oracle_.truth().identify(host.number, host.disk_uuid);
         host.network.disk = host.disk.get();
     }
 }
@@ -176,37 +174,32 @@ std::vector<std::uint32_t> Cluster::hosts_in_role(TargetKind role, std::uint32_t
     if (!host.up()) {
         return 0;
     }
-    std::uint32_t found = 0;
-    auto const add = [&](ArmOn work, bool is_in_flight) {
+    std::uint32_t found = work_of(host);
+    auto const note = [&](ArmOn work, bool is_in_flight) {
         found |= is_in_flight ? bit_of(work) : 0;
     };
     auto const is_asked = [kinds](ArmOn work) { return (kinds & bit_of(work)) != 0; };
-    auto const add_if_any = [&](ArmOn work, auto holds) {
+    auto const note_if_any = [&](ArmOn work, auto holds) {
         std::uint64_t& idle_after = idle_after_[index][static_cast<std::size_t>(work)];
-        add(work, is_asked(work) && any_replica(oracle_.topics, host, idle_after, holds));
+        note(work, is_asked(work) && any_replica(oracle_.topics, host, idle_after, holds));
     };
-    if (host.disk->operations().write_in_flight()) {
-        found = bit_of(ArmOn::io_submit) | bit_of(ArmOn::io_done) | bit_of(ArmOn::write);
-    }
-    add(ArmOn::sync, host.disk->operations().sync_in_flight());
-    add(ArmOn::queued_request, host.node()->admitted_bytes() > 0);
-    add(ArmOn::recovery, is_asked(ArmOn::recovery) && !host.node()->serving());
-    add(ArmOn::shutdown, host.running.stopping);
-    add_if_any(ArmOn::group_window, [](const broker::Replica& replica) {
+    note(ArmOn::queued_request, host.node()->admitted_bytes() > 0);
+    note(ArmOn::recovery, is_asked(ArmOn::recovery) && !host.node()->serving());
+    note_if_any(ArmOn::group_window, [](const broker::Replica& replica) {
         return replica.wal().writer().has_open_group();
     });
-    add_if_any(ArmOn::unsent_ack, [](const broker::Replica& replica) {
+    note_if_any(ArmOn::unsent_ack, [](const broker::Replica& replica) {
         const Raft& raft = replica.raft();
         return raft.is_leader() && raft.leadership().uncommitted_bytes() > 0 &&
                raft.stable() > raft.commit();
     });
-    add_if_any(ArmOn::replication, [](const broker::Replica& replica) {
+    note_if_any(ArmOn::replication, [](const broker::Replica& replica) {
         const Raft& raft = replica.raft();
         return any_peer(raft, [&](const broker::raft::Peer& peer) {
             return peer.progress.match() < raft.log().last_index();
         });
     });
-    add_if_any(ArmOn::snapshot, [](const broker::Replica& replica) {
+    note_if_any(ArmOn::snapshot, [](const broker::Replica& replica) {
         return any_peer(replica.raft(),
                         [](const broker::raft::Peer& peer) { return peer.progress.installing(); });
     });

@@ -1,8 +1,17 @@
-// Cluster: builds the hosts of a run, and answers the questions of faults about them.
+// Cluster: the hosts of our brokers, with their processes, disks and clients, under the oracle.
+//
+//   delivery.cpp    an event reaches a host, and becomes an event of its broker::Node
+//   steps.cpp       the node makes a step, and its effects leave
+//   processes.cpp   a process starts, stops or crashes
+//   cluster.cpp     what faults may ask about the hosts
 #pragma once
 
-#include "faults/engine/reach.h"
+#include "sim/kernel/machines.h"
 #include "sim/oracle/oracle.h"
+#include "sim/world/client_set.h"
+#include "sim/world/disks.h"
+#include "sim/world/probe_triggers.h"
+#include "sim/world/topic_lives.h"
 
 #include <array>
 #include <cstdint>
@@ -12,39 +21,59 @@
 
 namespace brokersim {
 
-class Cluster final : public ClusterView {
-public:
-    /// hosts: empty so far. faults: is told when a fault delays a disk operation.
-    Cluster(Oracle& oracle, Hosts& hosts, FaultEngine& faults);
+enum class NodeChange : std::uint8_t;
 
+class Cluster final : public Machines {
+    Oracle oracle_;
+    Hosts hosts_;
+
+public:
+    Cluster(const Setting& setting, bool checks_invariants);
+
+    Disks disks{oracle_, *this};
+    TopicLives lives{oracle_, *this};
+    ClientSet clients{oracle_};
+    ProbeTriggers triggers{oracle_};
+
+    [[nodiscard]] Oracle& oracle() { return oracle_; }
+    [[nodiscard]] const Oracle& oracle() const { return oracle_; }
     [[nodiscard]] Hosts& hosts() { return hosts_; }
     [[nodiscard]] const Hosts& hosts() const { return hosts_; }
     [[nodiscard]] Host& operator[](std::uint32_t index) { return hosts_[index]; }
     [[nodiscard]] const Host& operator[](std::uint32_t index) const { return hosts_[index]; }
 
-    // ClusterView
-    [[nodiscard]] std::uint32_t brokers() const override { return oracle_.config.brokers; }
-    [[nodiscard]] bool is_up(std::uint32_t host) const override {
-        return hosts_[host].up() && !hosts_[host].running.stopping;
+    /// Gives the event to the host's node. The process may be gone afterwards.
+    void step(Host& host, const broker::Event& event);
+    /// The flags of the host's next process.
+    [[nodiscard]] broker::server::ServerConfig flags_of(const Host& host) const;
+
+    // ProcessControl
+    bool start(std::uint32_t host) override;
+    bool stop(std::uint32_t host) override;
+    bool crash(std::uint32_t host, CrashKind kind, CrashShape shape = CrashShape::drawn) override {
+        return crash_with(host, kind, Survival{shape, {}});
     }
-    [[nodiscard]] bool is_running(std::uint32_t host) const override { return hosts_[host].up(); }
+    void limit_memory(std::uint32_t host, std::uint64_t bytes, std::uint32_t element) override;
+    void lift_memory(std::uint32_t host, std::uint32_t element) override;
+    void take_address(std::uint32_t host, std::uint32_t element, bool declared) override;
+    void free_address(std::uint32_t host, std::uint32_t element) override;
+
+    /// Like crash(), but the caller decides which unsynced data survives a power loss.
+    bool crash_with(std::uint32_t host, CrashKind kind, const Survival& loss);
+    /// Records in the history that all leaderships of this process have ended. For a process that
+    /// stops or stays cut off without stepping down: if it was already deposed, no election follows
+    /// either, and the history would lack the change of leader.
+    void declare_leaderships_ended(const Host& host) const;
+
+    /// Describes the failed start that ends the run; empty: none. A start ends the run if a
+    /// start_conflict fault with `declared` off has taken the broker's address.
+    [[nodiscard]] const std::string& start_failure() const { return start_failure_; }
+    [[nodiscard]] const std::vector<std::string>& failed_starts() const { return failed_starts_; }
+    [[nodiscard]] const std::vector<Recovery>& recoveries() const { return recoveries_; }
+
+    // ClusterView
     [[nodiscard]] bool is_serving(std::uint32_t host) const override {
         return hosts_[host].up() && hosts_[host].node()->serving();
-    }
-    [[nodiscard]] bool is_failed(std::uint32_t host) const override {
-        return hosts_[host].broken();
-    }
-    [[nodiscard]] std::uint32_t incarnation(std::uint32_t host) const override {
-        return hosts_[host].incarnation;
-    }
-    [[nodiscard]] const Activity& activity(std::uint32_t host) const override {
-        return hosts_[host].activity;
-    }
-    [[nodiscard]] std::uint64_t disk_activity(std::uint32_t host) const override {
-        return hosts_[host].disk->operations().submitted();
-    }
-    [[nodiscard]] std::uint64_t disk_completions(std::uint32_t host) const override {
-        return hosts_[host].disk->operations().completed();
     }
     [[nodiscard]] std::uint32_t in_flight(std::uint32_t host, std::uint32_t kinds) const override;
     [[nodiscard]] std::uint32_t partitions() const override {
@@ -74,12 +103,101 @@ public:
     [[nodiscard]] Duration largest_election_timeout() const override;
 
 private:
+    // delivery.cpp
+    void deliver(const Work& work) override;
+    void on_disk_done(const Work& work);
+    void on_datagram(const Work& work);
+    void on_connected(const Work& work);
+    void on_closed(const Work& work);
+    void on_request(const Work& work);
+    /// The broker has resumed reading from a connection: delivers the next buffered frame.
+    void on_unread(const Work& work);
+    /// A connection whose claim failed may claim once.
+    void on_room(const Work& work);
+    /// Opens the link from one process of the sender to the host's process. A real link is a TCP
+    /// connection, whose introduction arrives before all else. Simulated datagrams are lost and
+    /// reordered one by one, so it comes with the first one, whose sender may have ended by then.
+    void introduce(const Host& sender, std::uint32_t incarnation, Host& host);
+    /// Passes the request to the broker, and records the replica's state at its arrival.
+    void deliver_request(Host& host, std::uint32_t connection, const FrameInFlight& frame);
+    void deliver_to_coordinator(Host& host, std::uint32_t connection, RequestTag& tag,
+                                ByteSpan payload);
+    /// For the administrator's client, whose bytes need not be a frame.
+    void deliver_call(Host& host, std::uint32_t connection, RequestTag& tag, ByteSpan bytes);
+    /// Returns the tag of the request; nullptr if it has no response.
+    RequestTag* note_arrival(Connection& connection, const Host& host,
+                             const FrameInFlight& request) const;
+    /// Completes a disk operation, and informs the oracle.
+    broker::DiskDone complete(Host& host, std::uint32_t slot);
+
+    // steps.cpp
+    /// The host closes the connection of a client.
+    void close(const Host& host, std::uint32_t connection);
+    /// Passes the datagrams, responses and connection changes of the step to the network.
+    void release_effects(Host& host);
+    /// Lets the connection claim memory a moment later.
+    void await_room(const Host& host, std::uint32_t id);
+    /// Marks the memory limit as effective if it made a request wait.
+    void credit_memory(Host& host);
+    /// The inputs of a step: its event, the node's clock, the number of disk operations submitted
+    /// before it, and the node's state before it.
+    struct StepDone {
+        const broker::Event& event;
+        broker::Instant clock;
+        std::uint64_t submitted;
+        broker::NodeState began_in;
+    };
+    void after_step(Host& host, const StepDone& done);
+    void trace_facts(const Host& host) const;
+    void record_leaders(const Host& host);
+    /// Carries out the planned crash: only a random prefix of the step's effects happens.
+    /// submitted: the number of disk operations that the host had submitted before the step.
+    void crash_inside(Host& host, std::uint64_t submitted);
+    void note_recovered(Host& host);
+    void send_datagram(const Host& host, Effect& effect);
+    void respond(Host& host, Effect& effect);
+    void send_response(Host& host, Effect& effect, const RequestTag& tag,
+                       const Oracle::Answer& answer);
+    void set_reading(std::uint32_t connection, bool reads) const;
+    /// Schedules the delivery of the connection's next buffered request or close, if the broker is
+    /// reading from it.
+    void schedule_unread(std::uint32_t connection) const;
+
+    // processes.cpp
+    using BootFailure = Oracle::FailedStart;
+
+    /// Starts the server, which reads its disk. expected_clean: the last process stopped
+    /// gracefully.
+    BootFailure boot(Host& host, bool expected_clean);
+    void refuse_start(Host& host, const BootFailure& failure);
+    void fail_to_bind(Host& host);
+    void report_recovery(const Host& host, const std::vector<broker::wal::RecoveryReport>& reports,
+                         bool expected_clean);
+    /// Keeps the process busy for as long as the disk reads of its boot would have taken, and
+    /// for the time that it `waited` for other operations.
+    void charge_boot(Host& host, std::uint64_t reads, Duration waited) const;
+    void send_memory_limit(Host& host);
+    /// Destroys the process state, but keeps its probe counts and metrics.
+    void release(Host& host);
+    /// Releases the process, saves evidence for the post-mortem, and handles the events that were
+    /// waiting for it.
+    void tear_down(Host& host, HostState state);
+    /// Tells rules, faults and scripts that the process is gone.
+    void announce_down(const Host& host);
+    void observe(const Host& host, NodeChange change) const;
+    /// Cleans up after a node that has exited by itself: after a graceful stop, or a disk error.
+    void end(Host& host);
+    /// Kills a node that failed a CHECK. Once the faults are over it stays down, since it would
+    /// fail at the same place again. excused: damage beyond the budget explains the failure.
+    void end_tripped(Host& host, bool excused);
+
     /// The configuration of the most up-to-date replica, or the committed one if that is newer or
     /// no replica runs: a replica that fell behind may still use a configuration that was replaced.
     [[nodiscard]] const Configuration& newest_configuration(PartitionId partition) const;
 
-    const Oracle& oracle_;
-    Hosts& hosts_;
+    std::string start_failure_;
+    std::vector<std::string> failed_starts_;
+    std::vector<Recovery> recoveries_;
     /// Lets in_flight() skip its search. By host and kind of work: the last step after which no
     /// replica of the host had such work in flight.
     mutable std::vector<std::array<std::uint64_t, arm_on_count>> idle_after_;

@@ -1,18 +1,10 @@
 // Handles each timer, disk completion, datagram and client request when it reaches its host.
-#include "sim/world/delivery.h"
-
 #include "broker_core/broker/notice.h"
-#include "faults/engine/fault_engine.h"
 #include "sim/clients/request_parts.h"
-#include "sim/devices/operation_text.h"
-#include "sim/kernel/machines.h"
 #include "sim/observer.h"
-#include "sim/world/announcements.h"
-#include "sim/world/client_set.h"
-#include "sim/world/disks.h"
+#include "sim/world/cluster.h"
 #include "sim/world/message_text.h"
 #include "sim/world/request_stream.h"
-#include "sim/world/steps.h"
 
 #include <fmt/core.h>
 
@@ -36,71 +28,89 @@ bool is_timeout_now(ByteSpan datagram) {
 
 }  // namespace
 
-Delivery::Delivery(Oracle& oracle, Hosts& hosts, const Disks& disks, Machines& machines,
-                   Steps& steps, ClientSet& clients, FaultEngine& faults,
-                   Announcements& announcements)
-    : setting_{oracle},
-      oracle_{oracle},
-      hosts_{hosts},
-      disks_{disks},
-      machines_{machines},
-      steps_{steps},
-      clients_{clients},
-      faults_{faults},
-      announcements_{announcements} {}
-
-void Delivery::on_timer(const Work& work) {
-    Host& host = hosts_[work.target];
-    if (machines_.is_timer_due(host, work)) {
-        steps_.step(host, broker::DeadlineReached{});
+void Cluster::deliver(const Work& work) {
+    switch (work.kind) {
+        case WorkKind::node_start:
+            start(work.target);
+            break;
+        case WorkKind::node_timer:
+            if (is_timer_due(hosts_[work.target], work)) {
+                step(hosts_[work.target], broker::DeadlineReached{});
+            }
+            break;
+        case WorkKind::disk_done:
+            on_disk_done(work);
+            break;
+        case WorkKind::datagram:
+            on_datagram(work);
+            break;
+        case WorkKind::request:
+            on_request(work);
+            break;
+        case WorkKind::unread:
+            on_unread(work);
+            break;
+        case WorkKind::room:
+            on_room(work);
+            break;
+        case WorkKind::response:
+            clients.on_response(work);
+            break;
+        case WorkKind::connected:
+            on_connected(work);
+            break;
+        case WorkKind::refused:
+        case WorkKind::closed_client:
+            clients.on_closed(work.target);
+            break;
+        case WorkKind::closed_node:
+            on_closed(work);
+            break;
+        case WorkKind::client_timer:
+            clients.on_timer(work.target);
+            break;
+        case WorkKind::resume:
+        case WorkKind::backlog:
+        case WorkKind::fault_fire:
+        case WorkKind::fault_end:
+        case WorkKind::phase:
+            break;  // the kernel handles these
     }
 }
 
 // ---------------------------------------------------------------------------------------------
 // Disk
 
-void Delivery::on_disk_done(const Work& work) {
+void Cluster::on_disk_done(const Work& work) {
     Host& host = hosts_[work.target];
-    if (!machines_.completes(host, work)) {
+    if (!completes(host, work)) {
         return;
     }
     bool const is_directory_sync =
         host.disk->operations().slots()[work.payload].kind == DiskOperation::Kind::sync_dir;
     broker::Event const event = complete(host, work.payload);
-    steps_.step(host, event);
+    step(host, event);
     if (is_directory_sync && oracle_.enabled() && host.incarnation == work.incarnation) {
         oracle_.check_directory_sync(host, std::get<broker::DiskDone>(event));
     }
 }
 
-[[gnu::always_inline]] inline broker::DiskDone Delivery::complete(Host& host, std::uint32_t slot) {
-    setting_.trace.line([&] { return operation_text(*host.disk, slot); });
+[[gnu::always_inline]] inline broker::DiskDone Cluster::complete(Host& host, std::uint32_t slot) {
     std::uint32_t const syncs = host.disk->operations().syncs_in_flight();
-    broker::DiskDone done = host.disk->complete(slot);
-    bool const failed = done.outcome != broker::DiskOutcome::ok;
-    if (failed) {
-        if (host.disk->operations().syncs_in_flight() < syncs) {
-            announcements_.tell("wal_sync_failed", host.index());
-        }
-        setting_.trace.line([&] {
-            return fmt::format(
-                "n{}/{} disk: {}", host.number, host.incarnation,
-                done.outcome == broker::DiskOutcome::no_space ? "no space" : "error");
-        });
-    }
-    if (failed || done.missing > 0 || !done.content.empty()) {
-        credit_disk(host, faults_);  // a read may be wrong, or short, without an error
+    broker::DiskDone done = host.schedule->complete(slot);
+    if (done.outcome != broker::DiskOutcome::ok &&
+        host.disk->operations().syncs_in_flight() < syncs) {
+        oracle_.faults.tell("wal_sync_failed", host.index());
     }
     if (host.disk->faults().errors.take_rolled_back()) {
-        disks_.declare_lost_entries(host);  // the failed sync undid writes that counted as stored
+        disks.declare_lost_entries(host);  // the failed sync undid writes that counted as stored
         if (done.outcome != broker::DiskOutcome::no_space) {
             oracle_.truth().forget_unwritten(host.number);
         }
     }
-    if (setting_.trace.observer() != nullptr) {
-        setting_.trace.observer()->on_disk(host.number, host.incarnation);
+    if (oracle_.trace.observer() != nullptr) {
+        oracle_.trace.observer()->on_disk(host.number, host.incarnation);
     }
-    setting_.trace.fold(done.op.value());
     if (broker::PartitionId const partition = broker::partition_of(done.op);
         partition != broker::server::whole_directory && !oracle_.model()[partition].has_ended) {
         oracle_.publish(DiskChanged{{host.number, oracle_.model()[partition], {}}});
@@ -111,38 +121,32 @@ void Delivery::on_disk_done(const Work& work) {
 // ---------------------------------------------------------------------------------------------
 // Messages between brokers
 
-void Delivery::on_datagram(const Work& work) {
+void Cluster::on_datagram(const Work& work) {
     Host& host = hosts_[work.target];
-    if (host.up() && machines_.defers(host, work)) {
+    if (host.up() && defers(host, work)) {
         return;
     }
-    DatagramInFlight const datagram = setting_.network.datagrams().take(work.payload);
+    DatagramInFlight const datagram = oracle_.network.datagrams().take(work.payload);
     broker::BrokerId const from{datagram.from + 1};
     broker::ConnectionId const link = link_of(from, datagram.incarnation);
     if (host.up() && !datagram.evicted && std::ranges::count(host.process.links, link) == 0) {
         introduce(hosts_[datagram.from], datagram.incarnation, host);
     }
-    if (!host.up() || datagram.evicted) {
-        setting_.trace.line([&] {
-            return datagram.evicted ? std::string{"lost: its link was cut, or its queue was full"}
-                                    : fmt::format("lost: n{} is down", host.number);
-        });
-        setting_.network.datagrams().count_lost();
+    if (!receives(host, datagram)) {
         return;
     }
-    setting_.network.datagrams().delivered(datagram);
     if (datagram.word == bit_of(MessageWord::votes) && is_timeout_now(datagram.bytes)) {
         ++host.activity.transfers;
     }
-    if (setting_.trace.observer() != nullptr) {
-        setting_.trace.observer()->on_datagram_received(datagram.from + 1, host.number,
-                                                        datagram.number);
+    if (oracle_.trace.observer() != nullptr) {
+        oracle_.trace.observer()->on_datagram_received(datagram.from + 1, host.number,
+                                                       datagram.number);
     }
-    setting_.trace.line([&] { return datagram_text(datagram.bytes); });
-    steps_.step(host, broker::DatagramReceived{from, datagram.bytes, link});
+    oracle_.trace.line([&] { return datagram_text(datagram.bytes); });
+    step(host, broker::DatagramReceived{from, datagram.bytes, link});
 }
 
-void Delivery::introduce(const Host& sender, std::uint32_t incarnation, Host& host) {
+void Cluster::introduce(const Host& sender, std::uint32_t incarnation, Host& host) {
     broker::BrokerId const from{sender.number};
     broker::BrokerId const to{host.number};
     broker::ConnectionId const link = link_of(from, incarnation);
@@ -153,7 +157,7 @@ void Delivery::introduce(const Host& sender, std::uint32_t incarnation, Host& ho
     std::uint32_t const receiver = host.incarnation;
     for (const Bytes& datagram : datagrams) {
         if (host.up() && host.incarnation == receiver) {
-            steps_.step(host, broker::DatagramReceived{from, datagram, link});
+            step(host, broker::DatagramReceived{from, datagram, link});
         }
     }
 }
@@ -161,55 +165,55 @@ void Delivery::introduce(const Host& sender, std::uint32_t incarnation, Host& ho
 // ---------------------------------------------------------------------------------------------
 // Connections of clients
 
-void Delivery::on_connected(const Work& work) {
-    Connection& connection = setting_.network.connections().at(work.target);
+void Cluster::on_connected(const Work& work) {
+    Connection& connection = oracle_.network.connections().at(work.target);
     Host& host = hosts_[connection.broker];
     if (connection.dead || connection.closed_by_client) {
         return;
     }
     bool const starts =
         host.up() && host.node()->accepting() && !host.process.server->admits_clients();
-    if (host.up() && !starts && machines_.defers(host, work)) {
+    if (host.up() && !starts && defers(host, work)) {
         return;
     }
     if (!host.up() || starts || !host.node()->accepting()) {
-        setting_.trace.line([&] {
+        oracle_.trace.line([&] {
             return fmt::format("n{}/{} refuses client {}{}", host.number, host.incarnation,
                                connection.client + 1, starts ? ": it is starting" : "");
         });
         connection.closed_by_broker = true;
-        clients_.on_closed(work.target);
+        clients.on_closed(work.target);
         return;
     }
     connection.connected = true;
     connection.incarnation = host.incarnation;
-    clients_.on_connected(work.target);
+    clients.on_connected(work.target);
 }
 
-void Delivery::on_closed(const Work& work) {
-    Connection& connection = setting_.network.connections().at(work.target);
+void Cluster::on_closed(const Work& work) {
+    Connection& connection = oracle_.network.connections().at(work.target);
     Host& host = hosts_[connection.broker];
     if (!connection.dead && (!connection.read || !connection.unread.empty())) {
         connection.close_unread = true;  // the broker sees the close after the buffered frames
         return;
     }
-    setting_.network.connections().drop_unread(connection);
-    if (host.up() && host.incarnation == work.incarnation && !machines_.defers(host, work)) {
+    oracle_.network.connections().drop_unread(connection);
+    if (host.up() && host.incarnation == work.incarnation && !defers(host, work)) {
         connection.known_to_broker = false;
-        steps_.step(host, broker::ConnectionClosed{id_of(work.target)});
+        step(host, broker::ConnectionClosed{id_of(work.target)});
     }
 }
 
-void Delivery::on_request(const Work& work) {
-    Connection& connection = setting_.network.connections().at(work.target);
+void Cluster::on_request(const Work& work) {
+    Connection& connection = oracle_.network.connections().at(work.target);
     Host& host = hosts_[connection.broker];
     bool const alive = host.up() && connection.reaches(host.incarnation);
-    if (alive && machines_.defers(host, work)) {
+    if (alive && defers(host, work)) {
         return;
     }
     if (alive && connection.arrives) {
         if (*connection.arrives == 0) {
-            setting_.network.connections().take_frame(
+            oracle_.network.connections().take_frame(
                 work.payload);  // the connection broke before this frame was complete
             return;
         }
@@ -219,22 +223,22 @@ void Delivery::on_request(const Work& work) {
         connection.unread.push_back(work.payload);
         return;
     }
-    FrameInFlight const frame = setting_.network.connections().take_frame(work.payload);
+    FrameInFlight const frame = oracle_.network.connections().take_frame(work.payload);
     if (!alive) {
         if (host.up() && host.incarnation != connection.incarnation && !connection.dead) {
-            setting_.network.connections().close_by_broker(
+            oracle_.network.connections().close_by_broker(
                 work.target);  // a new process resets the connection
         }
         return;
     }
-    deliver(host, work.target, frame);
+    deliver_request(host, work.target, frame);
 }
 
-void Delivery::on_unread(const Work& work) {
-    Connection& connection = setting_.network.connections().at(work.target);
+void Cluster::on_unread(const Work& work) {
+    Connection& connection = oracle_.network.connections().at(work.target);
     Host& host = hosts_[connection.broker];
     bool const alive = host.up() && connection.reaches(host.incarnation);
-    if (alive && machines_.defers(host, work)) {
+    if (alive && defers(host, work)) {
         return;
     }
     connection.scheduled.unread = false;
@@ -244,89 +248,87 @@ void Delivery::on_unread(const Work& work) {
     if (connection.unread.empty()) {
         connection.close_unread = false;
         connection.known_to_broker = false;
-        steps_.step(host, broker::ConnectionClosed{id_of(work.target)});
+        step(host, broker::ConnectionClosed{id_of(work.target)});
         return;
     }
-    FrameInFlight const frame =
-        setting_.network.connections().take_frame(connection.unread.front());
+    FrameInFlight const frame = oracle_.network.connections().take_frame(connection.unread.front());
     connection.unread.pop_front();
-    deliver(host, work.target, frame);
-    schedule_unread(setting_, work.target);
+    deliver_request(host, work.target, frame);
+    schedule_unread(work.target);
 }
 
-void Delivery::on_room(const Work& work) {
-    Connection& connection = setting_.network.connections().at(work.target);
+void Cluster::on_room(const Work& work) {
+    Connection& connection = oracle_.network.connections().at(work.target);
     Host& host = hosts_[connection.broker];
-    if (host.up() && host.incarnation == work.incarnation && !machines_.defers(host, work)) {
+    if (host.up() && host.incarnation == work.incarnation && !defers(host, work)) {
         connection.scheduled.room = false;
         host.network.may_claim = id_of(work.target);
-        steps_.step(host, broker::RoomFreed{id_of(work.target)});
+        step(host, broker::RoomFreed{id_of(work.target)});
         host.network.may_claim = {};
     }
 }
 
-void Delivery::deliver(Host& host, std::uint32_t connection, const FrameInFlight& frame) {
+void Cluster::deliver_request(Host& host, std::uint32_t connection, const FrameInFlight& frame) {
     ByteSpan const payload = ByteSpan{frame.bytes}.subspan(frame_prefix_bytes);
-    if (setting_.trace.observer() != nullptr) {
-        setting_.trace.observer()->on_request_received(host.number, host.incarnation, connection,
-                                                       payload);
+    if (oracle_.trace.observer() != nullptr) {
+        oracle_.trace.observer()->on_request_received(host.number, host.incarnation, connection,
+                                                      payload);
     }
-    RequestTag* const tag =
-        note_arrival(setting_.network.connections().at(connection), host, frame);
+    RequestTag* const tag = note_arrival(oracle_.network.connections().at(connection), host, frame);
     if (tag != nullptr && tag->kind == RequestKind::admin) {
         deliver_call(host, connection, *tag, frame.bytes);
         return;
     }
-    setting_.trace.line([&] {
+    oracle_.trace.line([&] {
         return fmt::format("n{} gets {} of client {}", host.number, request_text(payload),
-                           setting_.network.connections().at(connection).client + 1);
+                           oracle_.network.connections().at(connection).client + 1);
     });
     if (tag != nullptr && tag->kind == RequestKind::group) {
         deliver_to_coordinator(host, connection, *tag, payload);
         return;
     }
     if (tag != nullptr) {
-        oracle_.publish(RequestArrived{host.at(setting_.now()), connection, *tag});
+        oracle_.publish(RequestArrived{host.at(oracle_.now()), connection, *tag});
     }
     std::uint64_t const proposed = host.proposals();
-    steps_.step(host, broker::RequestReceived{id_of(connection), payload});
+    step(host, broker::RequestReceived{id_of(connection), payload});
     if (!frame.owed && oracle_.enabled() && host.up()) {
-        oracle_.check_silent_request(host, setting_.network.connections().at(connection), proposed);
+        oracle_.check_silent_request(host, oracle_.network.connections().at(connection), proposed);
     }
 }
 
-void Delivery::deliver_to_coordinator(Host& host, std::uint32_t connection, RequestTag& tag,
-                                      ByteSpan payload) {
+void Cluster::deliver_to_coordinator(Host& host, std::uint32_t connection, RequestTag& tag,
+                                     ByteSpan payload) {
     std::string const address =
-        fmt::format("client{}", setting_.network.connections().at(connection).client + 1);
+        fmt::format("client{}", oracle_.network.connections().at(connection).client + 1);
     broker::RequestReceived const request{id_of(connection), payload, address};
-    oracle_.publish(RequestArrived{host.at(setting_.now()), connection, tag, &request});
-    steps_.step(host, request);
+    oracle_.publish(RequestArrived{host.at(oracle_.now()), connection, tag, &request});
+    step(host, request);
 }
 
-void Delivery::deliver_call(Host& host, std::uint32_t connection, RequestTag& tag, ByteSpan bytes) {
-    const AdminCall& call = setting_.recorder.calls()[tag.call];
-    setting_.trace.line(
+void Cluster::deliver_call(Host& host, std::uint32_t connection, RequestTag& tag, ByteSpan bytes) {
+    const AdminCall& call = oracle_.recorder.calls()[tag.call];
+    oracle_.trace.line(
         [&] { return fmt::format("n{} gets {} of the administrator", host.number, call.text); });
     if (call.element) {
-        faults_.mark_effective(*call.element);
+        oracle_.faults.mark_effective(*call.element);
     }
-    oracle_.publish(RequestArrived{host.at(setting_.now()), connection, tag});
+    oracle_.publish(RequestArrived{host.at(oracle_.now()), connection, tag});
     std::uint32_t const incarnation = host.incarnation;
     auto const is_alive = [&] { return host.up() && host.incarnation == incarnation; };
     broker::Result<std::optional<Bytes>> const request = read_request(bytes, call.room_bytes);
     if (!request) {
-        steps_.close(host, connection);
-        steps_.step(host, broker::ConnectionClosed{id_of(connection)});
+        close(host, connection);
+        step(host, broker::ConnectionClosed{id_of(connection)});
     } else if (*request) {
-        steps_.step(host, broker::RequestReceived{id_of(connection), **request});
+        step(host, broker::RequestReceived{id_of(connection), **request});
     }
-    oracle_.publish(AdminRequestRead{setting_.network.connections().at(connection),
+    oracle_.publish(AdminRequestRead{oracle_.network.connections().at(connection),
                                      is_alive() ? host.node() : nullptr});
 }
 
-RequestTag* Delivery::note_arrival(Connection& connection, const Host& host,
-                                   const FrameInFlight& request) const {
+RequestTag* Cluster::note_arrival(Connection& connection, const Host& host,
+                                  const FrameInFlight& request) const {
     connection.known_to_broker = true;
     connection.took_silent = connection.took_silent || !request.owed;
     if (!request.owed || connection.arrived >= connection.expected.size()) {
@@ -334,9 +336,9 @@ RequestTag* Delivery::note_arrival(Connection& connection, const Host& host,
     }
     RequestTag& tag = connection.expected[connection.arrived];
     ++connection.arrived;
-    tag.wait_ends = host.clock.at(setting_.now()).monotonic + tag.max_wait;
+    tag.wait_ends = host.clock.at(oracle_.now()).monotonic + tag.max_wait;
     for_each_part(tag, [&](RequestTag& part, std::size_t) {
-        part.arrived_at = setting_.now();
+        part.arrived_at = oracle_.now();
         const broker::Replica* const replica = host.serving(broker::PartitionId{part.partition});
         if (replica != nullptr) {
             part.arrival_epoch = static_cast<std::int64_t>(replica->raft().term().value());

@@ -4,10 +4,7 @@
 
 #include "broker_core/base/check.h"
 #include "broker_core/base/hash.h"
-#include "faults/engine/fault_engine.h"
 #include "sim/world/cluster.h"
-#include "sim/world/processes.h"
-#include "sim/world/topic_lives.h"
 
 #include <fmt/core.h>
 
@@ -27,17 +24,12 @@ bool plans(const RunConfig& config, FaultKind kind) {
 
 }  // namespace
 
-Disks::Disks(const Setting& setting, Oracle& oracle, Cluster& cluster, const TopicLives& lives,
-             Processes& processes, FaultEngine& faults)
-    : setting_{setting},
-      oracle_{oracle},
+Disks::Disks(Oracle& oracle, Cluster& cluster)
+    : oracle_{oracle},
       losses_{oracle.losses()},
       cluster_{cluster},
-      lives_{lives},
-      processes_{processes},
-      faults_{faults},
-      plans_lost_fsync_{plans(setting.config, fault_kind("lost_fsync"))},
-      plans_sync_error_{plans(setting.config, fault_kind("sync_error"))} {}
+      plans_lost_fsync_{plans(oracle.config, fault_kind("lost_fsync"))},
+      plans_sync_error_{plans(oracle.config, fault_kind("sync_error"))} {}
 
 VirtualDisk& Disks::disk(std::uint32_t host) {
     return *cluster_[host].disk;
@@ -73,7 +65,7 @@ bool Disks::has_lost_voter(const Host& host) const {
     auto const is_lost = [&](const broker::Member& voter) {
         return voter.id == present.id && voter != present;
     };
-    return std::ranges::any_of(lives_.existing_partitions(), [&](std::uint32_t partition) {
+    return std::ranges::any_of(cluster_.lives.existing_partitions(), [&](std::uint32_t partition) {
         return std::ranges::any_of(oracle_.configurations_of(PartitionId{partition}, false),
                                    [&](const auto* members) {
                                        return std::ranges::any_of(members->voters, is_lost) ||
@@ -84,7 +76,7 @@ bool Disks::has_lost_voter(const Host& host) const {
 
 void Disks::note_reverting(const Host& host) {
     std::vector<LogIndex> committed;
-    for (const broker::PartitionInfo& info : setting_.topics.partitions()) {
+    for (const broker::PartitionInfo& info : oracle_.topics.partitions()) {
         committed.push_back(oracle_.model()[info.id].committed.last_index());
     }
     losses_.note_reverting(host.number, committed);
@@ -136,7 +128,7 @@ CopiesView Disks::copies_of(std::uint32_t target, PartitionId partition, DamageC
     }
     if (damage == DamageClass::amnesia) {
         view.forgot_before = losses_.votes_forgotten();
-        view.founded_alone = setting_.topics.partition(partition).replicas ==
+        view.founded_alone = oracle_.topics.partition(partition).replicas ==
                              std::vector{broker::BrokerId{target + 1}};
         broker::Term const term = truth().hard_state(target + 1, partition).term;
         for (const Host& host : hosts) {
@@ -167,7 +159,7 @@ CopiesView Disks::copies_of(std::uint32_t target, PartitionId partition, DamageC
 }
 
 bool Disks::would_revert_members() const {
-    return std::any_of(setting_.topics.partitions().begin(), setting_.topics.partitions().end(),
+    return std::any_of(oracle_.topics.partitions().begin(), oracle_.topics.partitions().end(),
                        [this](const broker::PartitionInfo& info) {
                            return oracle_.life(info.id).exists &&
                                   oracle_.model()[info.id].committed.changed_at() != LogIndex{};
@@ -175,7 +167,7 @@ bool Disks::would_revert_members() const {
 }
 
 BudgetAnswer Disks::peek_max_damaged(std::span<const std::uint32_t> hosts) const {
-    std::optional<std::int64_t> const most = setting_.config.limits.max_damaged;
+    std::optional<std::int64_t> const most = oracle_.config.limits.max_damaged;
     if (!most) {
         return {};
     }
@@ -201,10 +193,10 @@ BudgetAnswer Disks::peek_budget(std::uint32_t index, DamageClass damage) const {
     BudgetAnswer strictest;
     auto const is_deleted = [this](const auto& info) { return oracle_.life(info.id).is_deleted; };
     if (damage != DamageClass::detectable &&
-        std::ranges::any_of(setting_.topics.partitions(), is_deleted)) {
+        std::ranges::any_of(oracle_.topics.partitions(), is_deleted)) {
         strictest = {false, "a disk that reverts may bring back a topic that was deleted", always};
     }
-    for (const broker::PartitionInfo& info : setting_.topics.partitions()) {
+    for (const broker::PartitionInfo& info : oracle_.topics.partitions()) {
         // Once the damage budget has refused, go on only to look for a refusal that even the budget
         // mode `beyond` cannot override. Only the rules about forgotten votes produce one.
         if (!strictest.allowed && (strictest.always || damage != DamageClass::amnesia)) {
@@ -217,7 +209,7 @@ BudgetAnswer Disks::peek_budget(std::uint32_t index, DamageClass damage) const {
         if (!answer.allowed && (strictest.allowed || answer.always)) {
             strictest = {false,
                          fmt::format("damage budget of {} on n{}: {}",
-                                     setting_.topics.label(info.id), index + 1, answer.why),
+                                     oracle_.topics.label(info.id), index + 1, answer.why),
                          answer.always || always};
         }
     }
@@ -245,10 +237,10 @@ void Disks::exceed_budget(const Host& host, DamageClass damage, std::string_view
     constexpr std::array names = {"detectable damage", "silent loss", "forgotten votes"};
     std::string const reason = fmt::format(
         "{} of n{} by {} ({})", names[static_cast<std::size_t>(damage)], host.number, by, why);
-    losses_.note_excess({setting_.now(), reason}, damage != DamageClass::detectable);
-    for (const broker::PartitionInfo& info : setting_.topics.partitions()) {
+    losses_.note_excess({oracle_.now(), reason}, damage != DamageClass::detectable);
+    for (const broker::PartitionInfo& info : oracle_.topics.partitions()) {
         if (cluster_.may_hold(host.index(), info.id.value())) {
-            setting_.recorder.declare_loss(setting_.now_ns(), info.id.value(), reason);
+            oracle_.recorder.declare_loss(oracle_.now_ns(), info.id.value(), reason);
         }
         if (damage != DamageClass::detectable) {
             // A disk that reverts may forget that the partition was deleted, so let its log
@@ -289,16 +281,16 @@ void Disks::keep_votes(Host& host) {
                 forgets || (slot && slot->state != truth().hard_state(host.number, *partition));
         }
         if (forgets && lie.element != no_element) {
-            faults_.mark_spared(lie.element, "a broker would forget its vote");
+            oracle_.faults.mark_spared(lie.element, "a broker would forget its vote");
         }
         return forgets;
     });
 }
 
 void Disks::declare_lost_entries(const Host& host) const {
-    for (const broker::PartitionInfo& info : setting_.topics.partitions()) {
+    for (const broker::PartitionInfo& info : oracle_.topics.partitions()) {
         if (losses_.lost_last(host.number, info.id) > 0) {
-            setting_.declare_loss(info.id);
+            oracle_.declare_loss(info.id);
         }
     }
 }
@@ -307,7 +299,7 @@ CrashReport Disks::lose_power(Host& host, const Survival& loss) {
     const DiskTraits& traits = host.disk->files().spec().traits;
     // A strict damage budget is consulted even if no sync has lied yet, so that its answer is the
     // same with and without the fault that makes syncs lie.
-    bool const counts = setting_.config.limits.budget == Budget::strict ||
+    bool const counts = oracle_.config.limits.budget == Budget::strict ||
                         host.disk->faults().lies.any() || !traits.atomic_sectors;
     bool const asks =
         syncs_may_lie(traits) && counts && host.disk->faults().lies.synced_writes() > 0;
@@ -329,7 +321,7 @@ CrashReport Disks::lose_power(Host& host, const Survival& loss) {
     }
     for (const DiskLies::Lie& lie : host.disk->faults().lies.told()) {
         if (!lost && lie.element != no_element) {
-            faults_.mark_spared(lie.element, answer.why);
+            oracle_.faults.mark_spared(lie.element, answer.why);
         }
     }
     std::optional<SurvivalShape> shape = survival_of(loss.shape);
@@ -360,14 +352,14 @@ CrashReport Disks::lose_power(Host& host, const Survival& loss) {
         losses_.disk(host.number).while_down = true;
         exceed_budget(host, DamageClass::silent, "syncs that lied", answer.why);
     }
-    credit_disk(host, faults_);
+    credit_disk(host, oracle_.faults);
     declare_lost_entries(host);
     return report;
 }
 
 void Disks::replace_disk(std::uint32_t index, const DiskImage& image, bool new_identity) {
     Host& host = cluster_[index];
-    processes_.crash(index, CrashKind::power);
+    cluster_.crash(index, CrashKind::power);
     if (!new_identity) {
         note_reverting(host);
     }
@@ -396,9 +388,8 @@ void Disks::replace_disk(std::uint32_t index, const DiskImage& image, bool new_i
     }
     declare_lost_entries(host);
     oracle_.on_down(host.number);
-    setting_.recorder.history().crash(
-        setting_.now_ns(), host.number,
-        image.empty() ? reports::Disk::wiped : reports::Disk::damaged);
+    oracle_.recorder.history().crash(oracle_.now_ns(), host.number,
+                                     image.empty() ? reports::Disk::wiped : reports::Disk::damaged);
 }
 
 void Disks::repair(std::uint32_t index) {

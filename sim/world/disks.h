@@ -3,8 +3,8 @@
 #pragma once
 
 #include "faults/engine/reach.h"
-#include "sim/clients/setting.h"
 #include "sim/oracle/oracle.h"
+#include "sim/world/power_cut.h"
 
 #include <cstdint>
 #include <optional>
@@ -15,9 +15,6 @@
 namespace brokersim {
 
 class Cluster;
-class FaultEngine;
-class Processes;
-class TopicLives;
 
 /// Which unsynced data survives a power loss: drawn at random, or dictated by a fault (`shape`) or
 /// by a planned power cut (`remains`).
@@ -28,8 +25,7 @@ struct Survival {
 
 class Disks final : public DamageControl {
 public:
-    Disks(const Setting& setting, Oracle& oracle, Cluster& cluster, const TopicLives& lives,
-          Processes& processes, FaultEngine& faults);
+    Disks(Oracle& oracle, Cluster& cluster);
 
     /// Applies a power loss to the host's disk. Requires that its process is already gone.
     CrashReport lose_power(Host& host, const Survival& loss);
@@ -48,7 +44,7 @@ public:
     [[nodiscard]] Stored stored(std::uint32_t host, std::uint32_t partition) const override;
     [[nodiscard]] const DiskTruth& truth() const { return oracle_.truth(); }
     [[nodiscard]] broker::Durability durability() const override {
-        return setting_.config.tuning.wal.durability;
+        return oracle_.config.tuning.wal.durability;
     }
     [[nodiscard]] BudgetAnswer ask_budget(std::uint32_t host, DamageClass damage,
                                           std::string_view by) override;
@@ -58,7 +54,7 @@ public:
     void pass_budget(std::uint32_t host, DamageClass damage, std::string_view by,
                      std::string_view why) override;
     [[nodiscard]] bool may_exceed_budget() const override {
-        return setting_.config.limits.budget == Budget::beyond;
+        return oracle_.config.limits.budget == Budget::beyond;
     }
     void replace_disk(std::uint32_t host, const DiskImage& image, bool new_identity) override;
     void repair(std::uint32_t host) override;
@@ -97,13 +93,9 @@ private:
     /// Whether a disk that silently reverts could forget a committed membership change.
     [[nodiscard]] bool would_revert_members() const;
 
-    Setting setting_;
     Oracle& oracle_;
     LossLedger& losses_;
     Cluster& cluster_;
-    const TopicLives& lives_;
-    Processes& processes_;
-    FaultEngine& faults_;
     bool plans_lost_fsync_;
     bool plans_sync_error_;
 };

@@ -1,11 +1,8 @@
-// Only undamaged disks are copied, so that whatever a drill finds wrong is its own doing.
-#include "sim/world/drills.h"
-
+// Copies the disks of the run for a drill, and reports what the drill finds. Only undamaged disks
+// are copied, so that whatever a drill finds wrong is its own doing.
+#include "sim/drills/drill.h"
 #include "sim/oracle/check_place.h"
-#include "sim/world/cluster.h"
-#include "sim/world/disks.h"
-#include "sim/world/server_config.h"
-#include "sim/world/topic_lives.h"
+#include "sim/world/world.h"
 
 #include <fmt/core.h>
 
@@ -34,54 +31,41 @@ Rule rule_of(DrillAction action) {
     return Rule::r29;
 }
 
-}  // namespace
-
-bool Drills::drill(std::uint32_t host, DrillAction action, std::uint64_t seed) {
-    if (oracle_.losses().silently_exceeded()) {
-        return false;  // the logs of the brokers may contradict each other
-    }
-    DrillPlan const planned = plan(host, action, seed);
-    if (!planned.brokers[host].directory) {
-        return false;
-    }
-    DrillOutcome const outcome = run_drill(planned);
-    report(planned, outcome);
-    return outcome.is_judged || outcome.failed_check;
-}
-
-DrillPlan Drills::plan(std::uint32_t host, DrillAction action, std::uint64_t seed) const {
+DrillPlan plan_drill(const Cluster& cluster, std::uint32_t host, DrillAction action,
+                     std::uint64_t seed) {
+    const Oracle& oracle = cluster.oracle();
     DrillPlan plan{.action = action,
                    .brokers = {},
                    .target = broker::BrokerId{host + 1},
                    .joined = {},
-                   .now = cluster_[host].clock.at(setting_.now()),
+                   .now = cluster[host].clock.at(oracle.now()),
                    .seed = seed};
-    for (const Host& copied : cluster_.hosts()) {
+    for (const Host& copied : cluster.hosts()) {
         DrillBroker& broker =
-            plan.brokers.emplace_back(DrillBroker{server_config(setting_, copied), std::nullopt});
-        if (!copied.has_empty_disk && disks_.is_undamaged(copied)) {
+            plan.brokers.emplace_back(DrillBroker{cluster.flags_of(copied), std::nullopt});
+        if (!copied.has_empty_disk && cluster.disks.is_undamaged(copied)) {
             broker.directory = copied.disk->files().image();
         }
     }
-    for (std::uint32_t const number : lives_.existing_partitions()) {
+    for (std::uint32_t const number : cluster.lives.existing_partitions()) {
         broker::PartitionId const partition{number};
-        if (oracle_.truth().hard_state(host + 1, partition).term != broker::Term{}) {
+        if (oracle.truth().hard_state(host + 1, partition).term != broker::Term{}) {
             plan.joined.push_back(partition);
         }
     }
     return plan;
 }
 
-void Drills::report(const DrillPlan& plan, const DrillOutcome& outcome) {
+void report_drill(Oracle& oracle, const DrillPlan& plan, const DrillOutcome& outcome) {
     std::uint32_t const node = plan.target.value();
-    setting_.trace.fold(outcome.story.size());
+    oracle.trace.fold(outcome.story.size());
     for (const std::string& line : outcome.story) {
-        setting_.trace.line([&] { return fmt::format("drill on n{}: {}", node, line); });
+        oracle.trace.line([&] { return fmt::format("drill on n{}: {}", node, line); });
     }
-    if (!oracle_.enabled()) {
+    if (!oracle.enabled()) {
         return;
     }
-    Violations& violations = oracle_.violations();
+    Violations& violations = oracle.violations();
     violations.checked(rule_of(plan.action), outcome.is_judged ? 1 : 0);
     if (outcome.breach) {
         violations.add(outcome.breach->rule, node, [&] { return outcome.breach->text; });
@@ -92,6 +76,21 @@ void Drills::report(const DrillPlan& plan, const DrillOutcome& outcome) {
                                failure->line, failure->condition, failure->function);
         });
     }
+}
+
+}  // namespace
+
+bool World::drill(std::uint32_t host, DrillAction action, std::uint64_t seed) {
+    if (oracle_.losses().silently_exceeded()) {
+        return false;  // the logs of the brokers may contradict each other
+    }
+    DrillPlan const planned = plan_drill(cluster_, host, action, seed);
+    if (!planned.brokers[host].directory) {
+        return false;
+    }
+    DrillOutcome const outcome = run_drill(planned);
+    report_drill(oracle_, planned, outcome);
+    return outcome.is_judged || outcome.failed_check;
 }
 
 }  // namespace brokersim

@@ -2,8 +2,6 @@
 #include "sim/world/healed_core.h"
 
 #include "sim/clients/client_roster.h"
-#include "sim/kernel/machines.h"
-#include "sim/world/processes.h"
 
 #include <fmt/core.h>
 
@@ -97,7 +95,7 @@ void HealedCore::choose() {
         if (!host.left_behind || !host.up()) {
             continue;
         }
-        processes_.declare_leaderships_ended(host);
+        cluster_.declare_leaderships_ended(host);
         if (residues_[host.index()].paused) {
             host.inbox.pauses.add(left_behind, Time::never());
         }
@@ -116,11 +114,11 @@ void HealedCore::heal() {
 
 void HealedCore::heal_host(Host& host) {
     if (host.inbox.pauses.any()) {
-        machines_.resume(host);
+        cluster_.resume(host);
     }
-    machines_.release_stall(host);
+    cluster_.release_stall(host);
     brokersim::heal(*host.disk);
-    processes_.start(host.index());
+    cluster_.start(host.index());
 }
 
 void HealedCore::cut_off(const Host& host) {

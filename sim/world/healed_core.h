@@ -14,23 +14,15 @@
 #pragma once
 
 #include "broker_core/base/random.h"
-#include "sim/oracle/oracle.h"
+#include "sim/world/cluster.h"
 
 #include <vector>
 
 namespace brokersim {
 
-class Machines;
-class Processes;
-
 class HealedCore {
 public:
-    HealedCore(const Oracle& oracle, Hosts& hosts, Machines& machines, Processes& processes)
-        : oracle_{oracle},
-          hosts_{hosts},
-          machines_{machines},
-          processes_{processes},
-          random_{oracle.config.seed, "heal.core"} {}
+    explicit HealedCore(Cluster& cluster) : cluster_{cluster} {}
 
     /// Draws which brokers stay unhealed. Must be called before the faults end.
     void choose();
@@ -60,11 +52,10 @@ private:
     void heal_host(Host& host);
     void cut_off(const Host& host);
 
-    const Oracle& oracle_;
-    Hosts& hosts_;
-    Machines& machines_;
-    Processes& processes_;
-    broker::Random random_;
+    Cluster& cluster_;
+    const Oracle& oracle_ = cluster_.oracle();
+    Hosts& hosts_ = cluster_.hosts();
+    broker::Random random_{oracle_.config.seed, "heal.core"};
     std::vector<Residue> residues_;  // by host; empty: the scenario heals all brokers
 };
 

@@ -26,7 +26,8 @@ struct Spilling {
 struct Intervention {
     Branch branch;
     const PowerCut* power_cut = nullptr;  // all brokers lose power at one instant
-    /// Receives the events at which a power cut can be planned.
+    /// Receives the events at which a power cut can be planned: each one in which a disk operation
+    /// was submitted or completed, up to the end of the run phase.
     std::vector<std::uint64_t>* disk_events = nullptr;
     RunWatch* watch = nullptr;
     Spilling spilling;

@@ -12,12 +12,28 @@ namespace {
 
 constexpr std::int64_t second_ns = 1'000'000'000;
 
-template <class Value>
-MetricsSummary::Gauge gauge_of(const MetricsSampler& sampler, Value value) {
+struct GaugeRow {
+    std::uint64_t broker::NodeMetrics::* member;
+    const char* key;
+    const char* words;
+};
+constexpr auto gauge_rows = std::to_array<GaugeRow>({
+    {&broker::NodeMetrics::log_queued, "log_queued", "batches not stored yet"},
+    {&broker::NodeMetrics::admitted_bytes, "admitted_bytes", "produce bytes in flight"},
+    {&broker::NodeMetrics::uncommitted_bytes, "uncommitted_bytes", "uncommitted bytes"},
+    {&broker::NodeMetrics::requests_unanswered, "requests_unanswered", "requests unanswered"},
+    {&broker::NodeMetrics::requests_waiting, "requests_waiting", "requests waiting for room"},
+    {&broker::NodeMetrics::fetches_parked, "fetches_parked", "fetches parked"},
+    {&broker::NodeMetrics::logs_short_of_space, "logs_short_of_space", "logs short of space"},
+    {&broker::NodeMetrics::logs_without_vote, "logs_without_vote", "damaged logs without a vote"},
+});
+static_assert(gauge_rows.size() == MetricsSummary{}.gauges.size());
+
+MetricsSummary::Gauge gauge_of(const MetricsSampler& sampler, const GaugeRow& row) {
     MetricsSummary::Gauge gauge;
     std::uint64_t sum = 0;
     for (std::size_t i = 0; i < sampler.count(); ++i) {
-        std::uint64_t const now = value(sampler.sample(i).cluster);
+        std::uint64_t const now = sampler.sample(i).cluster.*row.member;
         sum += now;
         gauge.max = std::max(gauge.max, now);
     }
@@ -65,23 +81,11 @@ void MetricsSampler::add(Time now, const broker::NodeMetrics& cluster) {
 }
 
 MetricsSummary summarize(const MetricsSampler& sampler, const broker::NodeMetrics& end) {
-    using Metrics = broker::NodeMetrics;
     MetricsSummary summary;
     summary.samples = sampler.count();
     summary.interval = sampler.interval();
-    summary.log_queued = gauge_of(sampler, [](const Metrics& m) { return m.log_queued; });
-    summary.admitted_bytes = gauge_of(sampler, [](const Metrics& m) { return m.admitted_bytes; });
-    summary.uncommitted_bytes =
-        gauge_of(sampler, [](const Metrics& m) { return m.uncommitted_bytes; });
-    summary.requests_unanswered =
-        gauge_of(sampler, [](const Metrics& m) { return m.requests_unanswered; });
-    summary.requests_waiting =
-        gauge_of(sampler, [](const Metrics& m) { return m.requests_waiting; });
-    summary.fetches_parked = gauge_of(sampler, [](const Metrics& m) { return m.fetches_parked; });
-    summary.logs_short_of_space =
-        gauge_of(sampler, [](const Metrics& m) { return m.logs_short_of_space; });
-    summary.logs_without_vote =
-        gauge_of(sampler, [](const Metrics& m) { return m.logs_without_vote; });
+    std::ranges::transform(gauge_rows, summary.gauges.begin(),
+                           [&](const GaugeRow& row) { return gauge_of(sampler, row); });
     summary.log_bytes_per_second = write_rate(sampler);
     summary.log_written_bytes = end.log_written_bytes;
     summary.syncs = end.syncs;
@@ -100,14 +104,9 @@ std::string metrics_json(const MetricsSummary& summary) {
     auto const add = [&text](const char* name, const MetricsSummary::Gauge& gauge) {
         broker::append_text(text, ",\"{}\":[{},{}]", name, gauge.mean, gauge.max);
     };
-    add("log_queued", summary.log_queued);
-    add("admitted_bytes", summary.admitted_bytes);
-    add("uncommitted_bytes", summary.uncommitted_bytes);
-    add("requests_unanswered", summary.requests_unanswered);
-    add("requests_waiting", summary.requests_waiting);
-    add("fetches_parked", summary.fetches_parked);
-    add("logs_short_of_space", summary.logs_short_of_space);
-    add("logs_without_vote", summary.logs_without_vote);
+    for (std::size_t i = 0; i < gauge_rows.size(); ++i) {
+        add(gauge_rows[i].key, summary.gauges[i]);
+    }
     add("log_bytes_per_s", summary.log_bytes_per_second);
     broker::append_text(
         text, ",\"log_written_bytes\":{},\"syncs\":{},\"sync_us\":[{},{}],\"elections\":{}}}",
@@ -123,14 +122,9 @@ std::string metrics_text(const MetricsSummary& summary) {
     auto const add = [&text](const char* name, const MetricsSummary::Gauge& gauge) {
         broker::append_text(text, "  {:<26} mean {:>9}   max {:>9}\n", name, gauge.mean, gauge.max);
     };
-    add("batches not stored yet", summary.log_queued);
-    add("produce bytes in flight", summary.admitted_bytes);
-    add("uncommitted bytes", summary.uncommitted_bytes);
-    add("requests unanswered", summary.requests_unanswered);
-    add("requests waiting for room", summary.requests_waiting);
-    add("fetches parked", summary.fetches_parked);
-    add("logs short of space", summary.logs_short_of_space);
-    add("damaged logs without a vote", summary.logs_without_vote);
+    for (std::size_t i = 0; i < gauge_rows.size(); ++i) {
+        add(gauge_rows[i].words, summary.gauges[i]);
+    }
     add("log bytes per second", summary.log_bytes_per_second);
     broker::append_text(
         text, "  {} bytes written to logs, {} syncs (mean {} us, max {} us), {} elections\n",

@@ -53,15 +53,8 @@ struct MetricsSummary {
     };
     std::uint64_t samples = 0;
     Duration interval;
-    Gauge log_queued;
-    Gauge admitted_bytes;
-    Gauge uncommitted_bytes;
-    Gauge requests_unanswered;
-    Gauge requests_waiting;
-    Gauge fetches_parked;
-    Gauge logs_short_of_space;
-    Gauge logs_without_vote;
-    Gauge log_bytes_per_second;  // the write rate between two consecutive samples
+    std::array<Gauge, 8> gauges;  // in the order of the table in metrics.cpp
+    Gauge log_bytes_per_second;   // the write rate between two consecutive samples
     std::uint64_t log_written_bytes = 0;
     std::uint64_t syncs = 0;
     Duration sync_time_mean;

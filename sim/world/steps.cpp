@@ -1,15 +1,13 @@
-// Applies the results of a step, in the order in which the rest of the run may see them.
-#include "sim/world/steps.h"
-
+// Runs one step of a node, and applies its effects.
+//
+// The order matters. First the invariants see what the step changed. Then its messages leave and
+// its answers reach the network. Then faults and workload steps that wait for one of its events are
+// notified, and the timer for the node's next deadline is set.
 #include "broker_core/base/check.h"
 #include "broker_core/base/hash.h"
-#include "faults/engine/fault_engine.h"
 #include "sim/engine/check_tripped.h"
-#include "sim/kernel/machines.h"
 #include "sim/observer.h"
-#include "sim/world/announcements.h"
-#include "sim/world/processes.h"
-#include "sim/world/topic_lives.h"
+#include "sim/world/cluster.h"
 
 #include <fmt/core.h>
 
@@ -65,15 +63,15 @@ void unlink_lost_logs(Host& host) {
 
 }  // namespace
 
-void Steps::step(Host& host, const broker::Event& event) {
+void Cluster::step(Host& host, const broker::Event& event) {
     if (host.node()->over()) {
         // The node has exited and awaits its cleanup. A fault that its exit triggered can still
         // send it an event.
         return;
     }
     std::uint64_t const submitted = host.disk->operations().submitted();
-    begin_step(host, setting_.now(), faults_);
-    broker::Instant const clock = host.clock.at(setting_.now());
+    begin_step(host, oracle_.now(), oracle_.faults);
+    broker::Instant const clock = host.clock.at(oracle_.now());
     broker::NodeState const began_in = host.node()->state();
     host.process.event = &event;
     try {
@@ -81,9 +79,9 @@ void Steps::step(Host& host, const broker::Event& event) {
         host.process.event = &host.process.server->step(clock, event);
     } catch (const CheckTripped& tripped) {
         bool const excused = oracle_.excuses(host, tripped.failure);
-        setting_.trace.line(
+        oracle_.trace.line(
             [&] { return fmt::format("n{} CHECK {}", host.number, tripped.failure.condition); });
-        processes_.end_tripped(host, excused);
+        end_tripped(host, excused);
         host.process.event = nullptr;
         return;
     }
@@ -93,20 +91,20 @@ void Steps::step(Host& host, const broker::Event& event) {
     if (host.node()->facts().empty() || oracle_.on_facts(host, *host.process.event)) {
         after_step(host, {*host.process.event, clock, submitted, began_in});
     } else {
-        processes_.end_tripped(host, false);
+        end_tripped(host, false);
     }
     host.process.event = nullptr;
 }
 
-void Steps::credit_memory(Host& host) {
+void Cluster::credit_memory(Host& host) {
     std::uint64_t const waits = host.node()->probes().count(broker::Probe::memory_waited);
     if (waits > host.process.memory_waits) {
         host.process.memory_waits = waits;
-        faults_.mark_effective(host.limits.memory.strongest()->element);
+        oracle_.faults.mark_effective(host.limits.memory.strongest()->element);
     }
 }
 
-[[gnu::always_inline]] inline void Steps::after_step(Host& host, const StepDone& done) {
+[[gnu::always_inline]] inline void Cluster::after_step(Host& host, const StepDone& done) {
     const broker::Node& node = *host.node();
     std::uint32_t const incarnation = host.incarnation;
     if (!node.facts().empty()) {
@@ -115,8 +113,8 @@ void Steps::credit_memory(Host& host) {
             unlink_lost_logs(host);
         }
     }
-    if (setting_.trace.observer() != nullptr) {
-        setting_.trace.observer()->on_step(host.number, incarnation, node);
+    if (oracle_.trace.observer() != nullptr) {
+        oracle_.trace.observer()->on_step(host.number, incarnation, node);
     }
     bool const damage_met =
         host.disk->faults().damage.bad_reads() > host.process.trouble_before.damage;
@@ -125,12 +123,12 @@ void Steps::credit_memory(Host& host) {
         BrokerStep const step{done.event, done.clock, damage_met, done.began_in,
                               timer.is_late ? timer.deadline : Time::never()};
         for (PartitionId const replaced : oracle_.stream().on_step(host.number, node, step)) {
-            setting_.declare_loss(replaced);
+            oracle_.declare_loss(replaced);
         }
     }
     bool const has_news = !std::ranges::all_of(node.facts(), is_routine);
     if (has_news) [[unlikely]] {
-        lives_.on_step(host);
+        lives.on_step(host);
         record_leaders(host);
     }
     bool const has_effects =
@@ -158,32 +156,32 @@ void Steps::credit_memory(Host& host) {
     if (!host.process.recovered && node.serving()) {
         note_recovered(host);
     }
-    if (faults_.active()) {
-        announcements_.on_step(host, setting_.now());
-        if (faults_.looks()) {
-            faults_.look(host.index());
+    if (oracle_.faults.active()) {
+        triggers.on_step(host, oracle_.now());
+        if (oracle_.faults.looks()) {
+            oracle_.faults.look(host.index());
         }
     }
     if (!host.up() || host.incarnation != incarnation) {
         return;  // a fault that waited for this step has just killed the process
     }
     if (node.over()) {
-        processes_.end(host);
+        end(host);
         return;
     }
-    arm_timer(host, setting_.scheduler);
+    arm_timer(host, oracle_.scheduler);
 }
 
-inline void Steps::trace_facts(const Host& host) const {
+inline void Cluster::trace_facts(const Host& host) const {
     for (const broker::Fact& fact : host.node()->facts()) {
         if (fact.kind == broker::FactKind::fate) {
             // Skip the outcome of a produce attempt: the response carries it, and enters the trace
             // hash when it is sent.
             continue;
         }
-        setting_.trace.fold((static_cast<std::uint64_t>(fact.kind) << 48U) ^
-                            (fact.index.value() << 8U) ^ fact.term.value());
-        setting_.trace.line([&] {
+        oracle_.trace.fold((static_cast<std::uint64_t>(fact.kind) << 48U) ^
+                           (fact.index.value() << 8U) ^ fact.term.value());
+        oracle_.trace.line([&] {
             constexpr const char* names[] = {
                 "leader",  "deposed",   "accepted",        "truncated",    "appended",  "committed",
                 "serving", "installed", "compacted",       "log start",    "asked for", "refused",
@@ -193,7 +191,7 @@ inline void Steps::trace_facts(const Host& host) const {
             std::string const last =
                 fact.last == LogIndex{} ? "" : fmt::format("..{}", fact.last.value());
             return fmt::format("n{}/{} {} {} term {} index {}{}{}", host.number, host.incarnation,
-                               setting_.topics.label(fact.partition),
+                               oracle_.topics.label(fact.partition),
                                names[static_cast<std::size_t>(fact.kind)], fact.term.value(),
                                fact.index.value(), last,
                                fact.reason == nullptr ? "" : fmt::format(": {}", fact.reason));
@@ -201,43 +199,43 @@ inline void Steps::trace_facts(const Host& host) const {
     }
 }
 
-void Steps::record_leaders(const Host& host) {
+void Cluster::record_leaders(const Host& host) {
     for (const broker::Fact& fact : host.node()->facts()) {
         if (fact.kind == broker::FactKind::became_leader ||
             fact.kind == broker::FactKind::stepped_down) {
-            setting_.declare_leader(fact.partition, host.number, fact.term);
+            oracle_.declare_leader(fact.partition, host.number, fact.term);
         }
         if (fact.kind == broker::FactKind::became_leader) {
-            faults_.on_leader(host.index(), fact.partition.value());
+            oracle_.faults.on_leader(host.index(), fact.partition.value());
         }
     }
 }
 
-void Steps::crash_inside(Host& host, std::uint64_t submitted) {
-    cut_step(host, host.network.effects, submitted, setting_.trace);
+void Cluster::crash_inside(Host& host, std::uint64_t submitted) {
+    cut_step(host, host.network.effects, submitted, oracle_.trace);
     release_effects(host);
     PlannedCrash const planned = *host.running.planned_crash;
-    if (processes_.crash(host.index(), planned.kind, planned.shape)) {
-        faults_.mark_effective(planned.element);
+    if (crash(host.index(), planned.kind, planned.shape)) {
+        oracle_.faults.mark_effective(planned.element);
     }
 }
 
-void Steps::note_recovered(Host& host) {
+void Cluster::note_recovered(Host& host) {
     host.process.recovered = true;
     host.disk->files().unlink_lost();
     oracle_.losses().recovered(host.number);
-    for (const broker::PartitionInfo& info : setting_.topics.partitions()) {
+    for (const broker::PartitionInfo& info : oracle_.topics.partitions()) {
         if (oracle_.losses().take_unsynced_cut(host.number, info.id)) {
-            setting_.declare_loss(info.id);
+            oracle_.declare_loss(info.id);
         }
     }
-    announcements_.tell("node_recovered", host.index());
+    oracle_.faults.tell("node_recovered", host.index());
 }
 
 // ---------------------------------------------------------------------------------------------
 // Effects
 
-void Steps::release_effects(Host& host) {
+void Cluster::release_effects(Host& host) {
     // Moved out first, so that effects that are added meanwhile are not lost.
     std::vector<Effect> effects;
     effects.swap(host.network.effects);
@@ -266,8 +264,8 @@ void Steps::release_effects(Host& host) {
     if (!host.running.planned_crash) {
         for (const Effect& effect : effects) {
             if (effect.kind == Effect::Kind::response &&
-                setting_.network.connections().at(effect.to).reaches(host.incarnation)) {
-                oracle_.publish(ConnectionServed{setting_.network.connections().at(effect.to)});
+                oracle_.network.connections().at(effect.to).reaches(host.incarnation)) {
+                oracle_.publish(ConnectionServed{oracle_.network.connections().at(effect.to)});
             }
         }
     }
@@ -277,23 +275,23 @@ void Steps::release_effects(Host& host) {
     }
 }
 
-[[gnu::always_inline]] inline void Steps::send_datagram(const Host& host, Effect& effect) {
+[[gnu::always_inline]] inline void Cluster::send_datagram(const Host& host, Effect& effect) {
     constexpr std::size_t traced_bytes = 64;
     if (oracle_.enabled()) {
         oracle_.stream().on_datagram(host.number, effect.bytes);
     }
-    setting_.trace.fold(broker::hash_bytes(
+    oracle_.trace.fold(broker::hash_bytes(
         ByteSpan{effect.bytes}.first(std::min(effect.bytes.size(), traced_bytes))));
-    if (setting_.trace.observer() != nullptr) {
-        setting_.trace.observer()->on_datagram_sent(host.number, effect.to + 1, effect.bytes);
+    if (oracle_.trace.observer() != nullptr) {
+        oracle_.trace.observer()->on_datagram_sent(host.number, effect.to + 1, effect.bytes);
     }
     std::uint32_t const word = word_of(effect.bytes);
-    setting_.network.datagrams().send(host.index(), effect.to, std::move(effect.bytes), word,
-                                      host.incarnation);
+    oracle_.network.datagrams().send(host.index(), effect.to, std::move(effect.bytes), word,
+                                     host.incarnation);
 }
 
-inline void Steps::respond(Host& host, Effect& effect) {
-    Connection& connection = setting_.network.connections().at(effect.to);
+inline void Cluster::respond(Host& host, Effect& effect) {
+    Connection& connection = oracle_.network.connections().at(effect.to);
     if (!oracle_.awaits_response(host, connection)) {
         send_response(host, effect, RequestTag{}, {});
         return;
@@ -302,54 +300,53 @@ inline void Steps::respond(Host& host, Effect& effect) {
     connection.expected.pop_front();
     connection.arrived -= std::min<std::size_t>(connection.arrived, 1);
     ByteSpan const payload = ByteSpan{effect.bytes}.subspan(frame_prefix_bytes);
-    if (setting_.trace.observer() != nullptr) {
-        setting_.trace.observer()->on_answer_sent(host.number, host.incarnation, effect.to, tag,
-                                                  payload);
+    if (oracle_.trace.observer() != nullptr) {
+        oracle_.trace.observer()->on_answer_sent(host.number, host.incarnation, effect.to, tag,
+                                                 payload);
     }
     send_response(host, effect, tag, oracle_.on_response(host, effect.to, tag, payload));
 }
 
-void Steps::send_response(Host& host, Effect& effect, const RequestTag& tag,
-                          const Oracle::Answer& answer) {
-    setting_.trace.fold(broker::hash_bytes(effect.bytes));
-    if (!setting_.network.connections().respond(effect.to, std::move(effect.bytes), answer.epoch,
-                                                tag, answer.stored)) {
-        announcements_.tell("response_lost", host.index());
+void Cluster::send_response(Host& host, Effect& effect, const RequestTag& tag,
+                            const Oracle::Answer& answer) {
+    oracle_.trace.fold(broker::hash_bytes(effect.bytes));
+    if (!oracle_.network.connections().respond(effect.to, std::move(effect.bytes), answer.epoch,
+                                               tag, answer.stored)) {
+        oracle_.faults.tell("response_lost", host.index());
     }
     if (!std::exchange(host.process.replied, true) && host.incarnation > 1) {
-        announcements_.tell("first_reply_after_restart", host.index());
+        oracle_.faults.tell("first_reply_after_restart", host.index());
     }
 }
 
-void Steps::close(const Host& host, std::uint32_t id) {
-    Connection& connection = setting_.network.connections().at(id);
-    oracle_.publish(ConnectionClosing{host.at(setting_.now()), id, connection});
+void Cluster::close(const Host& host, std::uint32_t id) {
+    Connection& connection = oracle_.network.connections().at(id);
+    oracle_.publish(ConnectionClosing{host.at(oracle_.now()), id, connection});
     connection.known_to_broker = false;
-    setting_.network.connections().close_by_broker(id);
+    oracle_.network.connections().close_by_broker(id);
 }
 
-void Steps::set_reading(std::uint32_t connection, bool reads) const {
-    setting_.network.connections().at(connection).read = reads;
-    schedule_unread(setting_, connection);
+void Cluster::set_reading(std::uint32_t connection, bool reads) const {
+    oracle_.network.connections().at(connection).read = reads;
+    schedule_unread(connection);
 }
 
-void Steps::await_room(const Host& host, std::uint32_t id) {
+void Cluster::await_room(const Host& host, std::uint32_t id) {
     constexpr Duration wait{1'000'000};
     if (std::optional<Strengths::Strength> const limit = host.limits.memory.strongest()) {
-        faults_.mark_effective(limit->element);
+        oracle_.faults.mark_effective(limit->element);
     }
-    if (!std::exchange(setting_.network.connections().at(id).scheduled.room, true)) {
-        setting_.scheduler.push(setting_.now() + wait,
-                                Work{WorkKind::room, id, host.incarnation, 0});
+    if (!std::exchange(oracle_.network.connections().at(id).scheduled.room, true)) {
+        oracle_.scheduler.push(oracle_.now() + wait, Work{WorkKind::room, id, host.incarnation, 0});
     }
 }
 
-void schedule_unread(const Setting& setting, std::uint32_t id) {
-    Connection& connection = setting.network.connections().at(id);
+void Cluster::schedule_unread(std::uint32_t id) const {
+    Connection& connection = oracle_.network.connections().at(id);
     bool const waits = !connection.unread.empty() || connection.close_unread;
     if (connection.read && waits && !connection.scheduled.unread) {
         connection.scheduled.unread = true;
-        setting.scheduler.push_in_order(setting.now(),
+        oracle_.scheduler.push_in_order(oracle_.now(),
                                         Work{WorkKind::unread, id, connection.incarnation, 0});
     }
 }

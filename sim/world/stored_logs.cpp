@@ -4,7 +4,6 @@
 #include "broker_core/wal/segment_index.h"
 #include "sim/oracle/disk/log_places.h"
 #include "sim/world/cluster.h"
-#include "sim/world/disks.h"
 
 #include <algorithm>
 

@@ -2,8 +2,7 @@
 #include "sim/world/topic_lives.h"
 
 #include "sim/oracle/datagram_partition.h"
-#include "sim/world/client_set.h"
-#include "sim/world/steps.h"
+#include "sim/world/cluster.h"
 
 #include <fmt/core.h>
 
@@ -66,11 +65,10 @@ bool holds_all_commits(const broker::raft::Log& log, const Hosts& hosts,
 
 }  // namespace
 
-TopicLives::TopicLives(Oracle& oracle, Hosts& hosts, Steps& steps, ClientSet& clients)
+TopicLives::TopicLives(Oracle& oracle, Cluster& cluster)
     : oracle_{oracle},
-      hosts_{hosts},
-      steps_{steps},
-      clients_{clients},
+      hosts_{cluster.hosts()},
+      cluster_{cluster},
       partitions_(oracle.topics.partitions().size()) {
     for (const broker::PartitionInfo& info : oracle.topics.partitions()) {
         if (oracle.life(info.id).exists) {
@@ -151,7 +149,7 @@ void TopicLives::on_created(PartitionId partition) {
                      partition.value());
     oracle_.trace.line(
         [&] { return fmt::format("-- {} exists", oracle_.topics.label(partition)); });
-    clients_.on_created(partition.value());
+    cluster_.clients.on_created(partition.value());
 }
 
 void TopicLives::on_deleted(PartitionId partition) {
@@ -169,7 +167,7 @@ void TopicLives::on_deleted(PartitionId partition) {
 void TopicLives::notify_deletions() {
     for (std::uint32_t partition = 0; partition < partitions_.size(); ++partition) {
         if (oracle_.life(PartitionId{partition}).is_deleted) {
-            clients_.on_deleted(partition);
+            cluster_.clients.on_deleted(partition);
         }
     }
 }
@@ -182,7 +180,7 @@ bool TopicLives::ask(Host& host, const broker::AdminRequested& request) {
     // Detect acceptance by a counter, not by the node's list of facts: the step may trigger another
     // step of the same host, which overwrites that list.
     std::uint64_t const accepted_before = accepted_[request.number];
-    steps_.step(host, request);
+    cluster_.step(host, request);
     return !host.process.server || accepted_[request.number] != accepted_before;
 }
 
@@ -336,7 +334,7 @@ AdminControl::Reply TopicLives::reassign(const MoveOrder& order) {
         const Host& host = hosts_[(order.element + i) % hosts_.size()];
         if (host.up() && !host.inbox.pauses.any()) {
             oracle_.life(order.partition).is_disturbed = true;
-            clients_.admin()->reassign(order, host.index());
+            cluster_.clients.admin()->reassign(order, host.index());
             return Reply::pending;
         }
     }
@@ -354,7 +352,7 @@ void TopicLives::request(std::uint32_t element, std::uint32_t host, RequestWord 
         partitions = user_partitions();
     }
     PartitionId const partition{partitions.empty() ? 0 : partitions[seed % partitions.size()]};
-    clients_.admin()->request(element, host, word, partition, seed);
+    cluster_.clients.admin()->request(element, host, word, partition, seed);
 }
 
 }  // namespace brokersim

@@ -13,12 +13,11 @@
 
 namespace brokersim {
 
-class ClientSet;
-class Steps;
+class Cluster;
 
 class TopicLives final : public TopicControl, public AdminControl {
 public:
-    TopicLives(Oracle& oracle, Hosts& hosts, Steps& steps, ClientSet& clients);
+    TopicLives(Oracle& oracle, Cluster& cluster);
 
     /// The existing partitions, without that of the committed offsets.
     [[nodiscard]] std::vector<std::uint32_t> user_partitions() const;
@@ -68,8 +67,7 @@ private:
 
     Oracle& oracle_;
     Hosts& hosts_;
-    Steps& steps_;
-    ClientSet& clients_;
+    Cluster& cluster_;
     std::vector<std::uint32_t> existing_;  // ascending
     std::vector<Partition> partitions_;
     /// By request number: how often it was accepted.

@@ -1,67 +1,68 @@
 // World: one run of a cluster of our brokers under the oracle, which sees inside them and their
-// disks.
-//
-// It passes each event of the kernel's loop to the part that it concerns. The parts and their
-// wiring are in parts.h and parts.cpp.
+// disks. It checks the cluster when a phase changes, and reports the result.
 #pragma once
 
-#include "sim/clients/setting.h"
 #include "sim/kernel/event_loop.h"
+#include "sim/oracle/progress.h"
+#include "sim/oracle/settlement.h"
+#include "sim/world/cluster.h"
+#include "sim/world/healed_core.h"
 #include "sim/world/intervention.h"
-#include "sim/world/outcome.h"
-#include "sim/world/parts.h"
-#include "sim/world/power_cuts.h"
-#include "sim/world/spiller.h"
-
-#include <cstdint>
-#include <string>
-#include <string_view>
-#include <vector>
 
 namespace brokersim {
 
-class World final : public EventLoop {
+class World final : public EventLoop, private DrillControl {
 public:
-    /// `config`, and what `intervention` points to, must stay valid during the run.
-    World(const RunConfig& config, const Checks& checks, Trace& trace,
-          const Intervention& intervention = {});
+    /// `drawn`, and what `intervention` points to, must stay valid during the run.
+    World(const RunConfig& drawn, const Checks& checks, Trace& to, Intervention intervention = {});
 
     // The results of the run. Requires that run() has returned.
-    [[nodiscard]] RunOutcome outcome() const;
-    [[nodiscard]] const Violations& violations() const { return parts_.oracle.violations(); }
-    [[nodiscard]] const FaultEngine& faults() const { return parts_.faults; }
+    /// Fills in the parts of the result that only a run of our broker has.
+    Ending report(End how, RunResult& result) const;
+    [[nodiscard]] const Violations& violations() const { return oracle_.violations(); }
     [[nodiscard]] Recorder& recorder() { return recorder_; }
-    /// Describes the first failed cross-check of the harness (accounting.h); empty if all hold.
+    /// Describes the first failed cross-check of the harness (accounting.cpp); empty if all hold.
     [[nodiscard]] std::string imbalance() const;
 
 private:
     Driven begin() override;
     void before_event() override;
-    void deliver(const Work& work) override;
     void after_event() override;
     bool makes_progress() override;
     void end_warm_up() override;
     void heal() override;
     std::optional<Duration> advance() override;
     void finish(End how, Phase reached) override;
+    bool drill(std::uint32_t host, DrillAction action, std::uint64_t seed) override;
 
     void begin_final_read();
     /// Keeps the cluster healed. Returns whether it has settled, or its time to do so is over.
     [[nodiscard]] bool settles();
     /// The upper bound on cluster_events() for a healthy run so far.
-    [[nodiscard]] std::uint64_t expected_events() const;
+    [[nodiscard]] std::uint64_t expected_events() const {
+        return oracle_.usual_events(workload.turns());
+    }
+    /// Lists the instants at which the power may fail, and cuts it at the planned one.
+    void watch_power();
+    void cut_power(const PowerCut& cut);
+    /// Call only between two events: a spill invalidates all references to the data.
+    void spill_if_due();
 
+    Intervention intervention_;
     broker::Topics topics_;
     Recorder recorder_;
-    Setting setting_;
-    Parts parts_;
-    PowerCuts power_cuts_;
-    Spiller spiller_;
+    Cluster cluster_;
+    Oracle& oracle_ = cluster_.oracle();
+    ProgressRules progress_{oracle_};
+    HealedCore core_{cluster_};
+    Settlement settlement_{oracle_, cluster_.clients};
     MetricsSampler metrics_;
     Time drain_deadline_;
-    bool hung_ = false;
-    bool cut_off_ = false;
-    bool ended_by_watch_ = false;
+    /// Operations submitted and completed on all disks, at the last watch_power().
+    std::uint64_t disk_activity_ = 0;
+    std::vector<std::vector<AfterCut>> after_cut_;
+    /// Bytes written to the disks plus bytes read back from the spill file, at the last spill.
+    std::uint64_t moved_bytes_ = 0;
 };
 
 }  // namespace brokersim

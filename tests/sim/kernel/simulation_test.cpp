@@ -44,7 +44,7 @@ TEST_CASE("a system's own fault begins and ends in steps of its process", "[kern
         CHECK(calls[1].first == 0);
         CHECK(std::chrono::round<std::chrono::milliseconds>(calls[1].second - calls[0].second) ==
               300ms);
-        CHECK((run.simulation.faults().elements().at(0).fate == ElementFate::effective) == acts);
+        CHECK((run.simulation.faults.elements().at(0).fate == ElementFate::effective) == acts);
     }
     SECTION("a paused process learns of the end when it goes on") {
         toy::Run const run{records,
@@ -68,7 +68,7 @@ TEST_CASE("a system's own fault begins and ends in steps of its process", "[kern
 TEST_CASE("a system that acknowledges nothing after the faults breaks L2", "[kernel]") {
     toy::Run const run{{.answers = false}};
     REQUIRE(run.simulation.standstill());
-    CHECK(run.simulation.standstill()->rule == "L2");
+    CHECK(run.simulation.standstill()->id == "L2");
 }
 
 TEST_CASE("a blocking call takes virtual time, in which its process gets no other event",

@@ -46,8 +46,8 @@ TEST_CASE("metrics: gauges become mean and maximum, counters a total and a rate"
 
     MetricsSummary const summary = summarize(sampler, end);
 
-    CHECK(summary.log_queued.mean == 3);
-    CHECK(summary.log_queued.max == 6);
+    CHECK(summary.gauges[0].mean == 3);
+    CHECK(summary.gauges[0].max == 6);
     CHECK(summary.log_bytes_per_second.mean == 250);
     CHECK(summary.log_bytes_per_second.max == 400);
     CHECK(summary.log_written_bytes == 700);
@@ -59,7 +59,7 @@ TEST_CASE("metrics: without samples a summary is all zeros", "[metrics]") {
     MetricsSummary const summary = summarize(MetricsSampler{Duration{1}}, broker::NodeMetrics{});
 
     CHECK(summary.samples == 0);
-    CHECK(summary.log_queued.mean == 0);
+    CHECK(summary.gauges[0].mean == 0);
     CHECK(summary.sync_time_mean == Duration{});
 }
 

@@ -1,8 +1,5 @@
-// Collects the events that triggers wait for, and forwards events to faults and the workload.
-#include "sim/world/announcements.h"
-
-#include "faults/engine/fault_engine.h"
-#include "sim/kernel/workload.h"
+// Looks only at the probes and facts that some trigger waits for.
+#include "sim/world/probe_triggers.h"
 
 #include <algorithm>
 #include <array>
@@ -28,8 +25,9 @@ std::string_view event_of(broker::FactKind kind) {
 
 }  // namespace
 
-Announcements::Announcements(const RunConfig& config, FaultEngine& faults, Workload& workload)
-    : faults_{faults}, workload_{workload}, seen_awaited_(config.brokers) {
+ProbeTriggers::ProbeTriggers(const RunContext& run)
+    : faults_{run.faults}, seen_awaited_(run.config.brokers) {
+    const RunConfig& config = run.config;
     auto const await = [&](const Trigger& trigger, bool waits_for_event) {
         awaits_facts_ = awaits_facts_ || trigger.partition.has_value();
         std::optional<broker::Probe> const probe =
@@ -50,25 +48,19 @@ Announcements::Announcements(const RunConfig& config, FaultEngine& faults, Workl
     }
 }
 
-void Announcements::tell(std::string_view event, std::uint32_t host, std::uint64_t times,
-                         std::string_view of, std::optional<std::uint32_t> partition) {
-    faults_.on_event(event, host, times, of, partition);
-    workload_.on_event(event, host, times, of, partition);
-}
-
-void Announcements::look(std::uint32_t host, std::uint32_t incarnation,
+void ProbeTriggers::look(std::uint32_t host, std::uint32_t incarnation,
                          const broker::Probes& probes) {
     for (broker::Probe const probe : awaited_) {
         std::uint64_t& seen =
             seen_awaited_[host].of(incarnation).counts[static_cast<std::size_t>(probe)];
         std::uint64_t const count = probes.count(probe);
         if (std::uint64_t const times = count - std::exchange(seen, count); times > 0) {
-            tell(broker::name_of(probe), host, times);
+            faults_.tell(broker::name_of(probe), host, times);
         }
     }
 }
 
-void Announcements::tell_rare_probe(const Host& host, Time now) {
+void ProbeTriggers::tell_rare_probe(const Host& host, Time now) {
     constexpr Duration quiet_time{500'000'000};
     Seen& seen = seen_all_[host.index()].of(host.incarnation);
     const broker::Probes& probes = host.node()->probes();
@@ -81,11 +73,11 @@ void Announcements::tell_rare_probe(const Host& host, Time now) {
         }
     }
     if (is_rare) {
-        tell(rare_probe_event, host.index());
+        faults_.tell(rare_probe_event, host.index());
     }
 }
 
-void Announcements::tell_facts(const Host& host) {
+void ProbeTriggers::tell_facts(const Host& host) {
     // Collect the events before announcing any: a triggered fault may kill the node, which owns the
     // facts.
     std::vector<std::pair<std::string_view, std::uint32_t>> events;
@@ -96,7 +88,7 @@ void Announcements::tell_facts(const Host& host) {
         }
     }
     for (const auto& [name, partition] : events) {
-        tell(name, host.index(), 1, {}, partition);
+        faults_.tell(name, host.index(), 1, {}, partition);
     }
 }
 

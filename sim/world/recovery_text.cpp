@@ -1,5 +1,5 @@
-// Text for the outcome of a run.
-#include "sim/world/outcome.h"
+// Describes the recovery of a log, for the trace and for reports.
+#include "sim/world.h"
 
 #include <fmt/core.h>
 

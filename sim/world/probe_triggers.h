@@ -1,4 +1,4 @@
-// Announcements: named events that a script or a step of the workload may wait for.
+// ProbeTriggers: turns the probes and facts of brokers into the events that triggers wait for.
 //
 // A fault or a step can wait for a probe of the broker ("wal_append_done"), for a fact about one
 // partition ("leader_elected" of orders/0), or for an event of the run ("node_up").
@@ -16,17 +16,10 @@
 
 namespace brokersim {
 
-class FaultEngine;
-class Workload;
-
-class Announcements {
+class ProbeTriggers {
 public:
-    Announcements(const RunConfig& config, FaultEngine& faults, Workload& workload);
+    explicit ProbeTriggers(const RunContext& run);
 
-    /// Fires the triggers that wait for `event`. host: 0-based. of: the id of the fault or workload
-    /// step that the event is about.
-    void tell(std::string_view event, std::uint32_t host, std::uint64_t times = 1,
-              std::string_view of = {}, std::optional<std::uint32_t> partition = {});
     /// Fires the triggers that wait for a probe which this incarnation of a host (0-based) has hit
     /// since the last call.
     void look(std::uint32_t host, std::uint32_t incarnation, const broker::Probes& probes);
@@ -59,7 +52,6 @@ private:
     void tell_facts(const Host& host);
 
     FaultEngine& faults_;
-    Workload& workload_;
     std::vector<broker::Probe> awaited_;
     std::vector<Seen> seen_awaited_;  // by host
     std::vector<Seen> seen_all_;      // by host, for rare probes
