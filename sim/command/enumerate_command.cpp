@@ -2,7 +2,6 @@
 // findings.
 #include "files/escape.h"
 #include "files/installation.h"
-#include "scenarios/src/format/library.h"
 #include "sim/command/command_line.h"
 #include "sim/engine/check_tripped.h"
 #include "sim/enumerate/cluster_enumeration.h"
@@ -59,17 +58,16 @@ public:
 private:
     ExitCode run_log(RunWatch& watch) const {
         using enumeration::Nested;
-        auto const plan = enumeration::plan_log(draw_run(scenario_, options_.seed), &watch);
-        if (!plan) {
-            return refuse(plan.error());
-        }
+        enumeration::LogPlan const plan =
+            value_or_fail(enumeration::plan_log(draw_run(scenario_, options_.seed), &watch),
+                          ExitCode::scenario, path_ + ": cannot enumerate");
         if (!options_.state.empty()) {
-            return play_one<enumeration::LogState>(*plan, "enumerate_state");
+            return play_one<enumeration::LogState>(plan, "enumerate_state");
         }
         enumeration::LogReport const log =
-            enumerate_log(*plan, options_.nested == "none"  ? Nested::none
-                                 : options_.nested == "all" ? Nested::all
-                                                            : Nested::shaped);
+            enumerate_log(plan, options_.nested == "none"  ? Nested::none
+                                : options_.nested == "all" ? Nested::all
+                                                           : Nested::shaped);
         std::int64_t const took_ns = cpu_ns() - began_ns_;
         say(fmt::format(
             "{}, seed {}: {} records in {} groups and {} segments; {} disk events\n"
@@ -77,8 +75,8 @@ private:
             "  {} states visited, {} of them nested; {} distinct disks recovered, {} recoveries; "
             "hash {:016x}\n"
             "  {} ms: {} states/s, {} distinct disks/s on one core\n",
-            scenario_.name, seed_text(options_.seed), plan->records, plan->groups, plan->segments,
-            plan->events, log.crash_points, log.nested_crash_points, log.most_units, log.visited,
+            scenario_.name, seed_text(options_.seed), plan.records, plan.groups, plan.segments,
+            plan.events, log.crash_points, log.nested_crash_points, log.most_units, log.visited,
             log.nested, log.distinct, log.recoveries, log.hash, took_ns / 1'000'000,
             rate(log.visited, took_ns), rate(log.distinct, took_ns)));
         if (log.sampled_crash_points > 0) {
@@ -89,9 +87,9 @@ private:
                             CrashImages::all_names_max));
         }
         report("enumerate",
-               {{"records", plan->records},
-                {"groups", plan->groups},
-                {"segments", plan->segments},
+               {{"records", plan.records},
+                {"groups", plan.groups},
+                {"segments", plan.segments},
                 {"crash_points", log.crash_points},
                 {"sampled_crash_points", log.sampled_crash_points},
                 {"nested_crash_points", log.nested_crash_points},
@@ -113,41 +111,38 @@ private:
         if (!options_.state.empty()) {
             return play_one<enumeration::ClusterState>(plan, "enumerate_cluster_state");
         }
-        auto const cluster = enumerate_cluster(plan);
-        if (!cluster) {
-            return refuse(cluster.error());
-        }
+        enumeration::ClusterReport const cluster = value_or_fail(
+            enumerate_cluster(plan), ExitCode::scenario, path_ + ": cannot enumerate");
         std::int64_t const took_ns = cpu_ns() - began_ns_;
         say(fmt::format(
             "{}, seed {}: {} records; {} instants of I/O, {} states\n"
             "  {} of them differ and were played, {} were inconclusive; hash {:016x}\n"
             "  {} ms: {} states/s, {} runs/s on one core\n",
-            scenario_.name, seed_text(options_.seed), cluster->records, cluster->instants,
-            cluster->states, cluster->played, cluster->undecided, cluster->hash,
-            took_ns / 1'000'000, rate(cluster->states, took_ns), rate(cluster->played, took_ns)));
-        if (cluster->written < cluster->records) {
+            scenario_.name, seed_text(options_.seed), cluster.records, cluster.instants,
+            cluster.states, cluster.played, cluster.undecided, cluster.hash, took_ns / 1'000'000,
+            rate(cluster.states, took_ns), rate(cluster.played, took_ns)));
+        if (cluster.written < cluster.records) {
             say(
                 fmt::format("  only {} records were written by the end of the run phase, where the "
                             "instants end; the scenario's faults are not played\n",
-                            cluster->written));
+                            cluster.written));
         }
-        say(cluster->undecided > 0 ? fmt::format("  {}\n", cluster->first_undecided) : "");
+        say(cluster.undecided > 0 ? fmt::format("  {}\n", cluster.first_undecided) : "");
         report("enumerate_cluster",
-               {{"records", cluster->records},
-                {"written", cluster->written},
-                {"instants", cluster->instants},
-                {"states", cluster->states},
-                {"played", cluster->played},
-                {"undecided", cluster->undecided},
-                {"hash", fmt::format("{:016x}", cluster->hash)},
+               {{"records", cluster.records},
+                {"written", cluster.written},
+                {"instants", cluster.instants},
+                {"states", cluster.states},
+                {"played", cluster.played},
+                {"undecided", cluster.undecided},
+                {"hash", fmt::format("{:016x}", cluster.hash)},
                 {"cpu_ns", took_ns},
-                {"states_per_second", rate(cluster->states, took_ns)},
-                {"played_per_second", rate(cluster->played, took_ns)}},
-               cluster->findings);
-        bool const is_clean = cluster->findings.empty();
-        bool const proves_too_little =
-            (cluster->written == 0 && is_clean) ||
-            reports::prove_too_little(cluster->undecided, cluster->played);
+                {"states_per_second", rate(cluster.states, took_ns)},
+                {"played_per_second", rate(cluster.played, took_ns)}},
+               cluster.findings);
+        bool const is_clean = cluster.findings.empty();
+        bool const proves_too_little = (cluster.written == 0 && is_clean) ||
+                                       reports::prove_too_little(cluster.undecided, cluster.played);
         ExitCode const code = judge(is_clean);
         return code == ExitCode::ok && proves_too_little ? ExitCode::inconclusive : code;
     }
@@ -157,11 +152,10 @@ private:
         std::optional<State> const state = State::parse(options_.state);
         std::optional<enumeration::Played> played = state ? play(plan, *state) : std::nullopt;
         if (!played) {
-            say(fmt::format("brokersim: --state: \"{}\" is not a state of {}\n", options_.state,
-                            state              ? "this scenario and seed"
-                            : options_.cluster ? "a cluster"
-                                               : "a log"));
-            return ExitCode::usage;
+            fail_with(ExitCode::usage, "--state: \"{}\" is not a state of {}", options_.state,
+                      state              ? "this scenario and seed"
+                      : options_.cluster ? "a cluster"
+                                         : "a log");
         }
         played->story.push_back(played->text.empty() ? "nothing is wrong with it"
                                 : played->text.starts_with(played->code)
@@ -212,11 +206,6 @@ private:
         }
     }
 
-    [[nodiscard]] ExitCode refuse(std::string_view why) const {
-        say(fmt::format("brokersim: {}: cannot enumerate: {}\n", path_, why));
-        return ExitCode::scenario;
-    }
-
     /// A scenario that plants a bug must give a finding, and any other must give none.
     [[nodiscard]] ExitCode judge(bool is_clean) const {
         bool const expects_finding = !scenario_.plant.empty();
@@ -254,32 +243,18 @@ void say_ignored(const EnumerateOptions& options, const Scenario& scenario) {
 
 ExitCode enumerate_command(const EnumerateOptions& options,
                            const std::vector<std::string>& arguments) {
-    FoundScenarios const found = find_scenario(options.scenario, library_roots());
-    if (found.paths.size() != 1) {
-        say(fmt::format("brokersim: {}\n", found.error.empty()
-                                               ? options.scenario + ": name one scenario"
-                                               : found.error));
-        return ExitCode::scenario;
-    }
-    const std::string& path = found.paths.front();
-    std::optional<Scenario> const scenario = load_scenario(path, options.json);
-    if (!scenario) {
-        return ExitCode::scenario;
-    }
-    if (scenario->system != nullptr) {
-        say(fmt::format(
-            "brokersim: {} names a system, but enumerate can read only the files of the broker\n",
-            path));
-        return ExitCode::scenario;
+    std::string const path = scenario_file(options.scenario);
+    Scenario const scenario = require_scenario(path, options.json);
+    if (scenario.system != nullptr) {
+        fail_with(ExitCode::scenario,
+                  "{} names a system, but enumerate can read only the files of the broker", path);
     }
     tell_first_child(path);
-    if (std::optional<ExitCode> const handed = hand_over(*scenario, arguments)) {
-        return *handed;
-    }
-    say_ignored(options, *scenario);
-    Enumerate enumerate{options, *scenario, path};
+    hand_over(scenario, arguments);
+    say_ignored(options, scenario);
+    Enumerate enumerate{options, scenario, path};
     return supervise([&] { return enumerate.run(); },
-                     [&](const Hang&) { return enumerate.report_hang(); });
+                     [&](const ProcessEnd&) { return enumerate.report_hang(); });
 }
 
 }  // namespace

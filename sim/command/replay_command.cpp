@@ -234,11 +234,9 @@ ExitCode replay_once(const ReplayCommand& command, const std::vector<std::string
             planted_mutant().empty()) {
             become_executable(mutant_for_debugger(mutant_name(subject.scenario.plant)), arguments);
         }
-        if (std::optional<ExitCode> const handed = hand_over(subject.scenario, arguments)) {
-            return *handed;
-        }
-        auto const on_hang = [&](const Hang& hang) {
-            RunResult const run = lost_run(subject.scenario, subject.seed, end_by(hang));
+        hand_over(subject.scenario, arguments);
+        auto const on_hang = [&](const ProcessEnd& end) {
+            RunResult const run = lost_run(subject.scenario, subject.seed, end);
             return report_unseen(subject, command,
                                  outcome_of(unseen_request(subject), subject.scenario, run));
         };
@@ -249,37 +247,32 @@ ExitCode replay_once(const ReplayCommand& command, const std::vector<std::string
     return command.bisect && is_skipped ? ExitCode::cannot_judge : code;
 }
 
-/// Replays, waits until this executable has been built again, and becomes the new one.
-ExitCode replay_after_each_build(const ReplayCommand& command,
-                                 const std::vector<std::string>& arguments) {
-    std::string const path = own_executable();
-    auto const built_at = [&path] {
+/// Replays in a new process, and again whenever this executable has been built anew.
+ExitCode replay_after_each_build(const CommandLine& line) {
+    Program replay{own_executable(), line.arguments};
+    replay.words.insert(std::next(std::ranges::find(replay.words, "replay")), "--watched");
+    replay.words.insert(replay.words.begin(), line.get_name());
+    auto const built_at = [&] {
         std::error_code ignored;
-        return std::filesystem::last_write_time(path, ignored);
+        return std::filesystem::last_write_time(replay.path, ignored);
     };
-    auto const since = built_at();
-    if (isatty(STDERR_FILENO) != 0) {
-        std::fputs("\x1b[H\x1b[2J", stderr);  // clear the screen for each build
+    for (;;) {
+        auto const since = built_at();
+        if (isatty(STDERR_FILENO) != 0) {
+            std::fputs("\x1b[H\x1b[2J", stderr);  // clear the screen for each build
+        }
+        ExitStatus const status = Subprocess{replay, {.inherits_descriptors = true}}.wait();
+        if (status.exited_with(static_cast<int>(ExitCode::usage))) {
+            return ExitCode::usage;  // a new build cannot fix a wrong command line
+        }
+        say("\nwaiting for the next build; Ctrl-C stops\n");
+        // The linker has finished once the file stays unchanged for a while.
+        for (auto last = since;
+             last == since || last != built_at() || access(replay.path.c_str(), X_OK) != 0;) {
+            last = built_at();
+            std::this_thread::sleep_for(std::chrono::milliseconds{200});
+        }
     }
-    // If the replay is handed to an executable with a planted bug, --watched makes that executable
-    // replay only once. This process waits for the next build, and rebuilds it.
-    std::vector<std::string> words = arguments;
-    std::ranges::replace(words, std::string{"--watch"}, std::string{"--watched"});
-    ExitCode const code = replay_once(command, words);
-    if (code == ExitCode::usage) {
-        return code;  // a new build cannot fix a wrong command line
-    }
-    say("\nwaiting for the next build; Ctrl-C stops\n");
-    // The linker has finished once the file stays unchanged for a while.
-    for (auto last = since;
-         last == since || last != built_at() || access(path.c_str(), X_OK) != 0;) {
-        last = built_at();
-        std::this_thread::sleep_for(std::chrono::milliseconds{200});
-    }
-    words = arguments;
-    words.insert(words.begin(), path);
-    replace_process({path, words});
-    return code;
 }
 
 void add_event(CLI::App& command, const char* option, std::string& event, const char* help) {
@@ -300,11 +293,8 @@ void add_replay_command(CommandLine& line) {
     static bool watched = false;  // the parent process runs `replay --watch`
     CLI::App& command =
         line.add("replay", "repeat a run and compare it with the recorded one", [&] {
-            if (replay.watch) {
-                return replay_after_each_build(replay, line.arguments);
-            }
-            replay.watch = watched;
-            return replay_once(replay, line.arguments);
+            return replay.watch && !watched ? replay_after_each_build(line)
+                                            : replay_once(replay, line.arguments);
         });
     add_subject(command, replay.subject);
     command.add_flag("--json", replay.subject.json, "one JSON object on stdout, after any --log");

@@ -171,7 +171,14 @@ ExitCode shrink_run(const Subject& subject, const ShrinkCommand& command) {
         how.violated_at = original.violations.front().time;
     }
     how.original = {.events = original.events, .virtual_ns = original.virtual_ns};
-    how.sum = &sum_on_all_cores;
+    how.spread = [&](std::uint64_t count, const auto& attempt) -> std::vector<std::string> {
+        try {
+            return run_isolated(
+                count, [&](std::uint64_t number, RunWatch&) { return attempt(number); }, 0, stop);
+        } catch (const CommandError&) {
+            return {};  // the machine has ended a worker, so this process makes the attempts
+        }
+    };
     how.stop = [&] { return stop.asked() || wall_clock_ns() > deadline_ns; };
     // Tells and saves results on the way, in case the watchdog ends this process. A write takes
     // longer than most attempts.
@@ -245,8 +252,8 @@ ExitCode shrink_run(const Subject& subject, const ShrinkCommand& command) {
 void add_shrink_command(CommandLine& line) {
     static ShrinkCommand shrink;
     CLI::App& command = line.add("shrink", "find the smallest scenario with the same failure", [&] {
-        auto const on_timeout = []() -> ExitCode {
-            std::string const out = out_of(shrink, find_subject(shrink.subject));
+        auto const on_timeout = [](const Subject& subject) -> ExitCode {
+            std::string const out = out_of(shrink, subject);
             fail_with(
                 ExitCode::inconclusive,
                 "a run does not end within the budget, so shrinking stops{}",

@@ -231,22 +231,24 @@ Subject find_subject(const SubjectWords& words) {
 }
 
 ExitCode observe(const SubjectWords& words, const std::vector<std::string>& arguments,
-                 const std::function<ExitCode(const Subject&)>& work, const OnTimeout& on_timeout) {
+                 const std::function<ExitCode(const Subject&)>& work,
+                 const std::function<ExitCode(const Subject&)>& on_timeout) {
     Subject const subject = find_subject(words);
-    if (std::optional<ExitCode> const handed = hand_over(subject.scenario, arguments)) {
-        return *handed;
-    }
+    hand_over(subject.scenario, arguments);
     if (subject.is_unseen()) {
         fail_with(ExitCode::unsupported,
                   "this run ends its process ({}), so it cannot be observed; use `replay`",
                   subject.repro->signature);
     }
-    auto const on_hang = [](const Hang& hang) -> ExitCode {
+    auto const on_hang = [&](const ProcessEnd& end) -> ExitCode {
+        if (end.is_timed_out) {
+            return on_timeout(subject);
+        }
         fail_with(ExitCode::unsupported,
                   "the run with seed {} hangs, so it cannot be observed; use `replay`\n  {}",
-                  seed_text(hang.seed), hang.text());
+                  seed_text(end.at.seed), end.text);
     };
-    return supervise([&] { return work(subject); }, on_hang, on_timeout);
+    return supervise([&] { return work(subject); }, on_hang);
 }
 
 RunResult run_subject(const Subject& subject, RunOptions options) {

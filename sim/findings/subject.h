@@ -53,11 +53,11 @@ bool warn_if_diverged(const Subject& subject, std::uint64_t trace_hash);
 Subject find_subject(const SubjectWords& words);
 
 /// For commands that observe a whole run: finds it, and runs `work` under the watchdog. If another
-/// program has the planted bug, runs that one with `arguments` instead. Fails with unsupported if
-/// the run crashes or hangs.
+/// program has the planted bug, hands `arguments` over to that one. Fails with unsupported if the
+/// run crashes or hangs. Only work that sets a timeout in own_progress() needs `on_timeout`.
 ExitCode observe(const SubjectWords& words, const std::vector<std::string>& arguments,
                  const std::function<ExitCode(const Subject&)>& work,
-                 const OnTimeout& on_timeout = {});
+                 const std::function<ExitCode(const Subject&)>& on_timeout = {});
 
 /// Repeats the run, with its recorded plan. It is never cut off, but the watchdog sees an event
 /// that does not end.

@@ -13,58 +13,9 @@
 #include <cstdlib>
 #include <optional>
 #include <sys/resource.h>
-#include <variant>
 
 namespace brokersim {
 namespace {
-
-/// Holds back SIGINT and SIGTERM, so that a child can stop in good order before its parent does.
-/// Create it before the child, so that no signal is lost in between.
-class SignalRelay {
-public:
-    SignalRelay() {
-        sigemptyset(&held_);
-        for (int const number : {SIGINT, SIGTERM, SIGCHLD}) {
-            sigaddset(&held_, number);
-        }
-        sigprocmask(SIG_BLOCK, &held_, &former_);
-    }
-    SignalRelay(const SignalRelay&) = delete;
-    SignalRelay& operator=(const SignalRelay&) = delete;
-    /// Delivers the last relayed signal to this process.
-    ~SignalRelay() {
-        if (relayed_ != 0) {
-            std::raise(relayed_);
-        }
-        sigprocmask(SIG_SETMASK, &former_, nullptr);
-    }
-
-    /// Waits up to 0.1 s for a signal or the end of the child.
-    void relay_to(const Subprocess& child) {
-        timespec const timeout{0, second_ns / 10};
-        siginfo_t info{};
-        if (int const number = sigtimedwait(&held_, &info, &timeout);
-            number > 0 && number != SIGCHLD) {
-            relayed_ = number;
-            // Do not forward a signal from the terminal, since the child has received it as well.
-            if (info.si_code != SI_KERNEL) {
-                child.signal(number);
-            }
-        }
-    }
-    /// Discards the signals received so far, because the child has acted on them.
-    void forget() {
-        timespec const at_once{};
-        while (sigtimedwait(&held_, nullptr, &at_once) > 0) {
-        }
-        relayed_ = 0;
-    }
-
-private:
-    sigset_t held_{};
-    sigset_t former_{};
-    int relayed_ = 0;
-};
 
 /// Ends this process as its child ended, but leaves the child's core file alone.
 [[noreturn]] void die_of(int number) {
@@ -78,45 +29,6 @@ private:
     std::abort();
 }
 
-/// The call of another build of brokersim. It gets this program's name as argv[0], so that the
-/// commands that it prints for the user begin with the same name.
-Program other_build(const std::string& path, std::vector<std::string> arguments) {
-    arguments.insert(arguments.begin(), program_call());
-    return {path, std::move(arguments)};
-}
-
-/// Runs `work` in a child process under the watchdog. Returns nullopt if no child could start.
-std::optional<ExitCode> run_watched(const std::function<ExitCode()>& work, const OnHang& on_hang,
-                                    const OnTimeout& on_timeout) {
-    SignalRelay relay;
-    // exit(), so that sanitizers and profilers write their reports.
-    WatchedProcess child{[&]() -> int { std::exit(static_cast<int>(finish_process(work))); }, {}};
-    if (!child.process().was_started()) {
-        return std::nullopt;
-    }
-    std::optional<ProcessEnd> end;
-    while (!(end = child.check())) {
-        relay.relay_to(child.process());
-    }
-    const ExitStatus* const status = std::get_if<ExitStatus>(&*end);
-    if (status == nullptr) {
-        const Hang* const hang = std::get_if<Hang>(&*end);
-        return hang != nullptr ? on_hang(*hang) : on_timeout();
-    }
-    if (status->died_of(SIGKILL)) {
-        say("brokersim: the process of the run was killed from outside (out of memory?)\n");
-        return ExitCode::environment;
-    }
-    if (status->kind == ExitStatus::Kind::signalled) {
-        die_of(status->number);
-    }
-    auto const code = static_cast<ExitCode>(status->shell_code());
-    if (code == ExitCode::interrupted || code == ExitCode::terminated) {
-        relay.forget();
-    }
-    return code;
-}
-
 }  // namespace
 
 bool is_debugged() {
@@ -126,29 +38,50 @@ bool is_debugged() {
            environment("LD_PRELOAD").find("vgpreload") != std::string::npos;
 }
 
-ExitCode supervise(const std::function<ExitCode()>& work, const OnHang& on_hang,
-                   const OnTimeout& on_timeout) {
-    std::optional<ExitCode> const code =
-        is_debugged() ? std::nullopt : run_watched(work, on_hang, on_timeout);
-    return code ? *code : work();
+ExitCode supervise(const std::function<ExitCode()>& work, const OnHang& on_hang) {
+    if (is_debugged()) {
+        return work();
+    }
+    // Blocked before the child exists, so that no signal is lost in between.
+    sigset_t held;
+    sigset_t former;
+    sigemptyset(&held);
+    for (int const number : {SIGINT, SIGTERM, SIGCHLD}) {
+        sigaddset(&held, number);
+    }
+    sigprocmask(SIG_BLOCK, &held, &former);
+    // exit(), so that sanitizers and profilers write their reports.
+    WatchedProcess child{[&]() -> int { std::exit(static_cast<int>(finish_process(work))); }, {}};
+    if (!child.process().was_started()) {
+        sigprocmask(SIG_SETMASK, &former, nullptr);
+        return work();
+    }
+    std::optional<ProcessEnd> end;
+    while (!(end = child.check())) {
+        timespec const timeout{0, second_ns / 10};
+        siginfo_t info{};
+        // Do not forward a signal from the terminal, since the child has received it as well.
+        if (int const number = sigtimedwait(&held, &info, &timeout);
+            number > 0 && number != SIGCHLD && info.si_code != SI_KERNEL) {
+            child.process().signal(number);
+        }
+    }
+    if (end->kind == ProcessEnd::Kind::hang) {
+        return on_hang(*end);
+    }
+    if (end->status.died_of(SIGKILL)) {
+        say("brokersim: the process of the run was killed from outside (out of memory?)\n");
+        return ExitCode::environment;
+    }
+    if (end->status.kind == ExitStatus::Kind::signalled) {
+        die_of(end->status.number);
+    }
+    return static_cast<ExitCode>(end->status.shell_code());
 }
 
-int run_executable(const std::string& path, const std::vector<std::string>& arguments) {
-    SignalRelay relay;
-    Subprocess child{other_build(path, arguments), {.inherits_descriptors = true}};
-    while (!child.try_wait()) {
-        relay.relay_to(child);
-    }
-    ExitStatus const status = child.wait();
-    if (status.shell_code() == ExitStatus::cannot_execute || status.died_of(SIGKILL)) {
-        return static_cast<int>(ExitCode::environment);
-    }
-    return status.kind == ExitStatus::Kind::exited ? status.number
-                                                   : static_cast<int>(ExitCode::internal);
-}
-
-void become_executable(const std::string& path, const std::vector<std::string>& arguments) {
-    replace_process(other_build(path, arguments));
+void become_executable(const std::string& path, std::vector<std::string> arguments) {
+    arguments.insert(arguments.begin(), program_call());
+    replace_process({path, std::move(arguments)});
 }
 
 Captured run_captured(const std::vector<std::string>& command, CaptureOptions options) {

@@ -12,27 +12,23 @@
 namespace brokersim {
 
 /// Reports that the watchdog has killed the work, and returns the exit code of the command.
-using OnHang = std::function<ExitCode(const Hang& hang)>;
-using OnTimeout = std::function<ExitCode()>;
+using OnHang = std::function<ExitCode(const ProcessEnd& end)>;
 
 /// Whether a debugger or valgrind observes this process. Neither would look at a child.
 bool is_debugged();
 
-/// Runs `work` in a watched child and returns its exit code, or that of a handler, or 75 if the
-/// child was killed from outside. SIGINT and SIGTERM go to the child. If the child dies of another
-/// signal than SIGKILL, so does this process.
+/// Runs `work` in a watched child and returns its exit code, or that of `on_hang`, or 75 if the
+/// child was killed from outside. If the child dies of another signal than SIGKILL, so does this
+/// process. SIGINT and SIGTERM go to the child, and stay blocked here: call it last in a command.
 ///
 /// Under a debugger or valgrind, and if no process can be started, `work` runs in this process and
-/// without a watchdog. Only work that sets a timeout in own_progress() needs `on_timeout`.
-ExitCode supervise(const std::function<ExitCode()>& work, const OnHang& on_hang,
-                   const OnTimeout& on_timeout = {});
+/// without a watchdog.
+ExitCode supervise(const std::function<ExitCode()>& work, const OnHang& on_hang);
 
-/// Runs another build of this program with these arguments; returns its exit code, 75 if it was
-/// killed or did not start, or 70 if it crashed. SIGINT and SIGTERM reach the child at once, and
-/// this process when the child has ended.
-int run_executable(const std::string& path, const std::vector<std::string>& arguments);
-/// Replaces this process by another build of this program. Returns if that fails.
-void become_executable(const std::string& path, const std::vector<std::string>& arguments);
+/// Replaces this process by another build of this program, which gets this one's name as argv[0],
+/// so that the commands that it prints for the user begin with the same name. Returns if that
+/// fails.
+void become_executable(const std::string& path, std::vector<std::string> arguments);
 
 struct Captured {
     int code = 0;        // 127: the command did not start; 128 + N: signal N ended it

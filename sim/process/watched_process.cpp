@@ -10,6 +10,7 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <cstring>
 #include <ctime>
 #include <new>
 #include <sstream>
@@ -53,6 +54,34 @@ Program with_progress(Program program, int descriptor) {
     program.passed_descriptor = descriptor;
     program.environment[progress_variable] = descriptor < 0 ? "" : std::to_string(descriptor);
     return program;
+}
+
+/// Decides whether the work or the machine is to blame.
+ProcessEnd end_of(const ExitStatus& status) {
+    using Kind = ProcessEnd::Kind;
+    if (status.exited_with(static_cast<int>(ExitCode::environment))) {
+        return {Kind::trouble, "out of memory, or a temporary file failed", "memory"};
+    }
+    if (status.exited_with(static_cast<int>(ExitCode::scenario))) {
+        return {Kind::trouble, "the worker could not read its scenario"};
+    }
+    if (status.shell_code() == ExitStatus::cannot_execute) {
+        return {Kind::trouble, "the worker could not be started"};
+    }
+    if (status.kind == ExitStatus::Kind::exited) {
+        return {Kind::crash, fmt::format("the process ended with exit code {}", status.number),
+                fmt::format("exit.{}", status.number)};
+    }
+    if (status.died_of(SIGKILL)) {
+        return {Kind::trouble, "the worker was killed from outside (out of memory?)"};
+    }
+    const char* const known = sigabbrev_np(status.number);
+    std::string const name =
+        known == nullptr ? fmt::format("signal.{}", status.number) : fmt::format("SIG{}", known);
+    if (status.died_of(SIGHUP) || status.died_of(SIGXCPU)) {
+        return {Kind::trouble, "the worker was ended from outside by " + name};
+    }
+    return {Kind::crash, "the process died of " + name, name};
 }
 
 }  // namespace
@@ -204,22 +233,25 @@ std::vector<WatchedProcess::News> WatchedProcess::poll(
         }
     }
     for (std::size_t i = 0; i < children.size(); ++i) {
-        Subprocess& process = children[i]->process_;
+        WatchedProcess& child = *children[i];
         if (!news[i].line) {
-            news[i].end = process.has_output() ? children[i]->run_watchdog() : process.wait();
+            news[i].end = child.process_.has_output() ? child.run_watchdog() : child.wait();
         }
     }
     return news;
 }
 
 std::optional<ProcessEnd> WatchedProcess::check() {
-    std::optional<ExitStatus> const status = process_.try_wait();
-    return status ? *status : run_watchdog();
+    return process_.try_wait() ? wait() : run_watchdog();
 }
 
-Hang WatchedProcess::last_event() const {
+ProcessEnd WatchedProcess::wait() {
+    ExitStatus const status = process_.wait();
+    ProcessEnd end = end_of(status);
     const RunProgress& at = *shared_.progress;
-    return {at.seed, at.event, at.time_ns, at.kind, at.target};
+    end.at = {at.seed, at.event, at.time_ns, at.kind, at.target};
+    end.status = status;
+    return end;
 }
 
 std::optional<ProcessEnd> WatchedProcess::run_watchdog() {
@@ -233,7 +265,15 @@ std::optional<ProcessEnd> WatchedProcess::run_watchdog() {
         return std::nullopt;
     }
     process_.kill();
-    return hangs ? ProcessEnd{last_event()} : TimedOut{};
+    Hang const at = wait().at;
+    return ProcessEnd{.kind = ProcessEnd::Kind::hang,
+                      .text = hangs ? at.text()
+                                    : fmt::format("the seed took more than {} s and was stopped",
+                                                  shared_.progress->timeout_ns / second_ns),
+                      .cause = "hang.wall_limit",
+                      .at = at,
+                      .status = process_.wait(),
+                      .is_timed_out = !hangs};
 }
 
 bool WatchedProcess::is_stuck() {

@@ -17,7 +17,6 @@
 #include <functional>
 #include <optional>
 #include <string>
-#include <variant>
 #include <vector>
 
 namespace brokersim {
@@ -121,9 +120,24 @@ struct Hang {
     /// "event 12 does not end, at 0.250 s: timer of n2".
     [[nodiscard]] std::string text() const;
 };
-struct TimedOut {};
-/// How a watched child ended: by itself, or killed by the watchdog after a hang or a timeout.
-using ProcessEnd = std::variant<ExitStatus, Hang, TimedOut>;
+
+/// How a watched child has ended, and who is to blame if its work was not done by then.
+struct ProcessEnd {
+    /// trouble: the machine is to blame, so the work may be repeated. hang: the watchdog has killed
+    /// the child.
+    enum class Kind : std::uint8_t { trouble, crash, hang };
+    Kind kind = Kind::trouble;
+    std::string text;
+    /// For a signature: "SIGSEGV", "exit.3", "hang.wall_limit". Of trouble: "memory", "refused" or
+    /// "".
+    std::string cause = {};
+    Hang at = {};
+    ExitStatus status = {};
+    bool is_timed_out = false;  // the hang is no single event: the child has exceeded its timeout
+
+    /// The id of the rule that a crash or a hang violates.
+    [[nodiscard]] const char* rule() const { return kind == Kind::hang ? "L5" : "CRASH"; }
+};
 
 class WatchedProcess {
 public:
@@ -134,8 +148,6 @@ public:
     [[nodiscard]] Subprocess& process() { return process_; }
     /// Starts a timeout now, in place of any earlier one.
     void set_timeout(std::int64_t timeout_ns);
-
-    [[nodiscard]] Hang last_event() const;
 
     struct News {
         std::optional<std::string> line;  // the output since the last news, once it ends a line
@@ -162,6 +174,8 @@ private:
         RunProgress* progress = nullptr;
     };
 
+    /// Waits for the end of the child.
+    ProcessEnd wait();
     std::optional<ProcessEnd> run_watchdog();
     bool is_stuck();
     bool is_timed_out();

@@ -1,4 +1,4 @@
-// Starts workers, passes lines between them and the jobs, and tells why a worker has ended.
+// Starts workers, and passes lines between them and the jobs.
 #include "sim/process/workers.h"
 
 #include "files/installation.h"
@@ -6,7 +6,6 @@
 #include "sim/process/exit_code.h"
 #include "sim/process/run_program.h"
 #include "sim/process/subprocess.h"
-#include "sim/process/wall_clock.h"
 #include "sim/process/watched_process.h"
 #include "sim/process/worker_count.h"
 
@@ -16,57 +15,17 @@
 #include <csignal>
 #include <cstdio>
 #include <cstdlib>
-#include <cstring>
 #include <dlfcn.h>
+#include <fcntl.h>
 #include <iostream>
 #include <map>
 #include <sys/resource.h>
 #include <unistd.h>
 #include <utility>
-#include <variant>
 
 namespace brokersim {
 namespace {
 
-std::string signal_name(int number) {
-    const char* const name = sigabbrev_np(number);
-    return name == nullptr ? fmt::format("signal.{}", number) : fmt::format("SIG{}", name);
-}
-
-/// Decides whether the request or the machine is to blame.
-WorkerEnd end_of(const ProcessEnd& end, std::int64_t timeout_ns) {
-    using Kind = WorkerEnd::Kind;
-    if (const Hang* const hang = std::get_if<Hang>(&end)) {
-        return end_by(*hang);
-    }
-    if (std::holds_alternative<TimedOut>(end)) {
-        return {Kind::hang,
-                fmt::format("the seed took more than {} s and was stopped", timeout_ns / second_ns),
-                "hang.wall_limit"};
-    }
-    ExitStatus const status = std::get<ExitStatus>(end);
-    if (status.exited_with(static_cast<int>(ExitCode::environment))) {
-        return {Kind::trouble, "out of memory, or a temporary file failed", "memory"};
-    }
-    if (status.exited_with(static_cast<int>(ExitCode::scenario))) {
-        return {Kind::trouble, "the worker could not read its scenario"};
-    }
-    if (status.shell_code() == ExitStatus::cannot_execute) {
-        return {Kind::trouble, "the worker could not be started"};
-    }
-    if (status.kind == ExitStatus::Kind::exited) {
-        return {Kind::crash, fmt::format("the process ended with exit code {}", status.number),
-                fmt::format("exit.{}", status.number)};
-    }
-    if (status.died_of(SIGKILL)) {
-        return {Kind::trouble, "the worker was killed from outside (out of memory?)"};
-    }
-    std::string const name = signal_name(status.number);
-    if (status.died_of(SIGHUP) || status.died_of(SIGXCPU)) {
-        return {Kind::trouble, "the worker was ended from outside by " + name};
-    }
-    return {Kind::crash, "the process died of " + name, name};
-}
 std::unique_ptr<WatchedProcess> start_worker(const Call& call, std::uint64_t memory_mib,
                                              const Serve& serve) {
     // Workers leave stopping to the parent: one that Ctrl-C ended would count as crashed.
@@ -98,15 +57,7 @@ void write_line(WatchedProcess& worker, const std::string& line) {
     std::signal(SIGPIPE, former);
 }
 
-Call numbered_call(std::uint64_t number) {
-    return {std::to_string(number)};
-}
-
 }  // namespace
-
-WorkerEnd end_by(const Hang& hang) {
-    return {WorkerEnd::Kind::hang, hang.text(), "hang.wall_limit", hang};
-}
 
 bool Workers::choose_worker(Slot& slot, const Call& call) {
     std::vector<Child>& children = slot.children;
@@ -140,7 +91,7 @@ void Workers::send(Slot& slot) {
             call.answer = serve_(call.request);
         } else {
             call.answer = std::unexpected{
-                WorkerEnd{.text = "cannot start another process", .cause = "refused"}};
+                ProcessEnd{.text = "cannot start another process", .cause = "refused"}};
         }
     }
     slot.call.reset();
@@ -184,9 +135,7 @@ void Workers::run(const std::function<std::optional<Job>()>& next_job,
             if (news[i].line) {
                 call.answer = std::move(*news[i].line);
             } else if (news[i].end) {
-                WorkerEnd end = end_of(*news[i].end, call.timeout_ns);
-                end.at = workers[i]->last_event();
-                call.answer = std::unexpected{std::move(end)};
+                call.answer = std::unexpected{std::move(*news[i].end)};
             } else {
                 continue;
             }
@@ -259,30 +208,16 @@ std::vector<std::string> run_isolated(
     };
     std::vector<std::string> answers;
     auto const take = [&](std::uint64_t, Call& call) {
-        if (!call.answer && call.answer.error().kind == WorkerEnd::Kind::trouble) {
+        if (!call.answer && call.answer.error().kind == ProcessEnd::Kind::trouble) {
             throw CommandError{ExitCode::environment, call.answer.error().text};
         }
         answers.push_back(call.answer ? *call.answer : call.answer.error().rule());
         return true;
     };
-    Workers{count_workers().workers, 0, serve}.in_order(count, numbered_call, take,
-                                                        [&] { return !stop.asked(); });
+    Workers{count_workers().workers, 0, serve}.in_order(
+        count, [](std::uint64_t number) { return Call{std::to_string(number)}; }, take,
+        [&] { return !stop.asked(); });
     return answers;
-}
-
-std::uint64_t sum_on_all_cores(std::uint64_t count,
-                               const std::function<std::uint64_t(std::uint64_t)>& value) {
-    auto const serve = [&](const std::string& number) {
-        return std::to_string(value(std::stoull(number)));
-    };
-    std::uint64_t sum = 0;
-    auto const take = [&](std::uint64_t number, Call& call) {
-        sum += call.answer ? std::stoull(*call.answer) : value(number);
-        return true;
-    };
-    Workers{count_workers().workers, 0, serve}.in_order(count, numbered_call, take,
-                                                        [] { return true; });
-    return sum;
 }
 
 }  // namespace brokersim

@@ -20,23 +20,6 @@
 
 namespace brokersim {
 
-/// Why a worker gave no answer.
-struct WorkerEnd {
-    /// trouble: the machine is to blame, so the request may be repeated.
-    enum class Kind : std::uint8_t { trouble, crash, hang };
-    Kind kind = Kind::trouble;
-    std::string text;
-    /// For a signature: "SIGSEGV", "exit.3", "hang.wall_limit". Of trouble: "memory", "refused" or
-    /// "".
-    std::string cause = {};
-    Hang at = {};
-
-    /// The id of the rule that a crash or a hang violates.
-    [[nodiscard]] const char* rule() const { return kind == Kind::hang ? "L5" : "CRASH"; }
-};
-
-WorkerEnd end_by(const Hang& hang);
-
 struct Call {
     std::string request;  // not empty
     /// Its command `worker` calls serve_requests(). Empty: the worker is a fork of this process, or
@@ -46,7 +29,7 @@ struct Call {
     /// Asks for a worker that serves only this job, with another locale, time zone and size of the
     /// environment. None of these may change an answer.
     bool is_perturbed = false;
-    std::expected<std::string, WorkerEnd> answer = {};
+    std::expected<std::string, ProcessEnd> answer = {};
 };
 
 using Job = std::generator<Call&>;
@@ -105,10 +88,5 @@ ExitCode serve_requests(const Serve& serve, std::uint64_t memory_mib);
 std::vector<std::string> run_isolated(
     std::uint64_t count, const std::function<std::string(std::uint64_t number, RunWatch&)>& run,
     std::int64_t limit_ns, const StopSignal& stop);
-
-/// Returns value(0) + .. + value(count - 1), computed on all processors. This process computes each
-/// value whose worker dies.
-std::uint64_t sum_on_all_cores(std::uint64_t count,
-                               const std::function<std::uint64_t(std::uint64_t)>& value);
 
 }  // namespace brokersim

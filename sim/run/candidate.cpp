@@ -157,12 +157,11 @@ Candidates::Match Candidates::match(const Scenario& scenario, std::uint64_t seed
 std::vector<Candidates::Match> Candidates::match_seeds(
     const Scenario& scenario, const Seeds& seeds, Grow grow,
     std::map<std::uint64_t, RunResult>& runs) const {
-    constexpr std::uint64_t bits = 2;
     // Index of the first seed that reproduced the failure in this process; later seeds are skipped.
     std::uint64_t first_same = seeds.size();
-    auto const match_at = [&](std::uint64_t place) -> std::uint64_t {
+    auto const match_at = [&](std::uint64_t place) {
         if (place > first_same || (options_.stop && options_.stop())) {
-            return 0;
+            return Match::none;
         }
         RunResult run;
         Match const found = match(scenario, seeds[place], grow, run);
@@ -170,21 +169,25 @@ std::vector<Candidates::Match> Candidates::match_seeds(
             first_same = found == Match::same ? place : first_same;
             runs.emplace(seeds[place], std::move(run));
         }
-        return static_cast<std::uint64_t>(found) << (bits * place);
+        return found;
     };
     // Runs with fewer events stay in this process: the page copying after a fork costs as much as
     // such a run.
     constexpr std::uint64_t shared_events_min = 3000;
     bool const is_short = run_.events > 0 && run_.events < shared_events_min;
-    bool const is_shared = options_.sum && !is_short;
-    std::uint64_t all = is_shared ? options_.sum(seeds.size(), match_at) : 0;
-    for (std::uint64_t place = 0; !is_shared && place < seeds.size(); ++place) {
-        all += match_at(place);
+    // A match travels as one digit.
+    std::vector<std::string> digits;
+    if (options_.spread && !is_short) {
+        digits = options_.spread(seeds.size(), [&](std::uint64_t place) {
+            return std::to_string(static_cast<int>(match_at(place)));
+        });
     }
+    digits.resize(seeds.size());
     std::vector<Match> matches;
-    for (; matches.size() < seeds.size() && (matches.empty() || matches.back() != Match::same);
-         all >>= bits) {
-        matches.push_back(static_cast<Match>(all % (1U << bits)));
+    while (matches.size() < seeds.size() && (matches.empty() || matches.back() != Match::same)) {
+        const std::string& digit = digits[matches.size()];
+        matches.push_back(digit.size() == 1 ? static_cast<Match>(digit[0] - '0')
+                                            : match_at(matches.size()));
     }
     return matches;
 }

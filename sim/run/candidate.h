@@ -41,7 +41,7 @@ public:
 
 private:
     using Seeds = std::vector<std::uint64_t>;
-    /// How the run of a candidate compares with the original failure. Must fit into two bits.
+    /// How the run of a candidate compares with the original failure.
     enum class Match : std::uint8_t { none, same, other };  // other: fails with a new signature
 
     /// The candidate after writing and parsing it. Empty if it is invalid, for example because it

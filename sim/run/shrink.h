@@ -42,9 +42,10 @@ struct ShrinkResult {
     std::map<std::string, std::pair<Scenario, std::uint64_t>> others;
 };
 
-/// Given `count` and `f`, returns f(0) + ... + f(count - 1). May call `f` in other processes.
-using Summing =
-    std::function<std::uint64_t(std::uint64_t, const std::function<std::uint64_t(std::uint64_t)>&)>;
+/// Given `count` and `f`, returns f(0) to f(count - 1), which it may compute in other processes. It
+/// may omit the last ones, and give any other text for one that it could not compute.
+using Spreading = std::function<std::vector<std::string>(
+    std::uint64_t, const std::function<std::string(std::uint64_t)>&)>;
 
 struct ShrinkOptions {
     /// Called before each attempt; true: stop, and keep the best so far.
@@ -58,7 +59,7 @@ struct ShrinkOptions {
     std::optional<broker::Time> violated_at;
     /// The size of the original. No reduction makes the run take more events or virtual time.
     std::optional<ShrinkSize> original;
-    Summing sum;       // empty: candidates run sequentially, with the same result
+    Spreading spread;  // empty: candidates run sequentially, with the same result
     std::string path;  // the path of the output; relative references are resolved against it
 };
 

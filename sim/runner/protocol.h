@@ -70,7 +70,7 @@ struct SeedOutcome {
 
     reports::SeedResult result;
     /// Set if the worker gave no answer. A crash or a hang has a result nevertheless.
-    std::optional<WorkerEnd> end = {};
+    std::optional<ProcessEnd> end = {};
     bool is_beyond_budget = false;  // it had more damage than a correct broker survives
     bool is_unavailable = false;    // it ended with a partition that damage had stopped
     Details details = {};
@@ -82,7 +82,7 @@ struct SeedOutcome {
     std::string bundle_error = {};  // why the bundle could not be written
 
     /// Whether the machine has kept the run from a result.
-    [[nodiscard]] bool is_trouble() const { return end && end->kind == WorkerEnd::Kind::trouble; }
+    [[nodiscard]] bool is_trouble() const { return end && end->kind == ProcessEnd::Kind::trouble; }
     /// The ids of the faults that took effect. Requires the details.
     [[nodiscard]] std::vector<std::string> effective_faults() const;
 };

@@ -67,9 +67,9 @@ SeedOutcome Runner::outcome(const SeedRequest& request, const Call& answered) {
     if (answered.answer) {
         return decode_outcome(*answered.answer);
     }
-    const WorkerEnd& end = answered.answer.error();
+    const ProcessEnd& end = answered.answer.error();
     SeedOutcome outcome;
-    if (end.kind != WorkerEnd::Kind::trouble) {
+    if (end.kind != ProcessEnd::Kind::trouble) {
         const Scenario& scenario = own_.scenario_of(request);
         outcome = outcome_of(request, scenario, lost_run(scenario, request.seed, end));
     }

@@ -155,7 +155,7 @@ RunResult run_timed(const Scenario& scenario, std::uint64_t seed, RunOptions opt
     }
 }
 
-RunResult lost_run(const Scenario& scenario, std::uint64_t seed, const WorkerEnd& end) {
+RunResult lost_run(const Scenario& scenario, std::uint64_t seed, const ProcessEnd& end) {
     Violation violation;
     violation.id = end.rule();
     violation.event = end.at.event;

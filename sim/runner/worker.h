@@ -17,7 +17,7 @@ RunResult run_timed(const Scenario& scenario, std::uint64_t seed, RunOptions opt
                     std::int64_t cpu_limit_ns = 0, const StopSignal* stop = nullptr);
 
 /// The result of a run that crashed its process, or that the watchdog has ended.
-RunResult lost_run(const Scenario& scenario, std::uint64_t seed, const WorkerEnd& end);
+RunResult lost_run(const Scenario& scenario, std::uint64_t seed, const ProcessEnd& end);
 
 /// The parts of a run that the request wants. bundle: the folder of its bundle; empty: it has none.
 SeedOutcome outcome_of(const SeedRequest& request, const Scenario& scenario, const RunResult& run,

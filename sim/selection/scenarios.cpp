@@ -11,7 +11,6 @@
 #include "sim/planted/mutant_build.h"
 #include "sim/process/run_program.h"
 #include "sim/selection/expectations.h"
-#include "sim/selection/scenarios.h"
 
 #include <fmt/format.h>
 
@@ -148,15 +147,15 @@ std::optional<std::string> program_for(const Scenario& scenario) {
     return std::nullopt;
 }
 
-std::optional<ExitCode> hand_over(const Scenario& scenario,
-                                  const std::vector<std::string>& arguments) {
+void hand_over(const Scenario& scenario, const std::vector<std::string>& arguments) {
     std::optional<std::string> const program = program_for(scenario);
     if (!program) {
-        return ExitCode::unsupported;
+        throw CommandError{ExitCode::unsupported, ""};
     }
-    return program->empty()
-               ? std::nullopt
-               : std::optional{static_cast<ExitCode>(run_executable(*program, arguments))};
+    if (!program->empty()) {
+        become_executable(*program, arguments);
+        fail_with(ExitCode::environment, "cannot start {}", *program);
+    }
 }
 
 }  // namespace brokersim

@@ -53,8 +53,8 @@ void for_each_selected(const Selection& selection, const std::function<void(Load
 std::optional<std::string> program_for(const Scenario& scenario);
 
 /// For commands that observe a run in their own process. If another program must play the scenario,
-/// runs that one with these arguments and returns its exit code, or unsupported if there is none.
-std::optional<ExitCode> hand_over(const Scenario& scenario,
-                                  const std::vector<std::string>& arguments);
+/// replaces this process by that one, with these arguments. Fails with unsupported if there is
+/// none.
+void hand_over(const Scenario& scenario, const std::vector<std::string>& arguments);
 
 }  // namespace brokersim

@@ -21,12 +21,12 @@ ProcessEnd end_of_watched(const std::function<int()>& work, std::int64_t timeout
 }
 
 bool ends_well(const ProcessEnd& end) {
-    return std::holds_alternative<ExitStatus>(end) && std::get<ExitStatus>(end).exited_with(0);
+    return end.status.exited_with(0);
 }
 
 /// The status of a process that supervises this work.
 ExitStatus supervisor_status(const std::function<ExitCode()>& work) {
-    auto const on_hang = [](const Hang&) { return ExitCode::finding; };
+    auto const on_hang = [](const ProcessEnd&) { return ExitCode::finding; };
     return Subprocess{[&] { return static_cast<int>(supervise(work, on_hang)); }, {}}.wait();
 }
 
@@ -39,10 +39,12 @@ TEST_CASE("watchdog: it names the seed and the event that does not end", "[sim]"
         return spin_a_minute();
     };
 
-    Hang const hang = std::get<Hang>(end_of_watched(hangs, 0));
+    ProcessEnd const end = end_of_watched(hangs, 0);
 
-    CHECK(hang.seed == 42);
-    CHECK(hang.text() == "event 5717 does not end, at 3.301 s: disk operation of n3 completes");
+    CHECK(end.kind == ProcessEnd::Kind::hang);
+    CHECK_FALSE(end.is_timed_out);
+    CHECK(end.at.seed == 42);
+    CHECK(end.text == "event 5717 does not end, at 3.301 s: disk operation of n3 completes");
 }
 
 TEST_CASE("watchdog: a run beyond its limit whose events end is no hang", "[sim]") {
@@ -72,8 +74,8 @@ TEST_CASE("watchdog: a timeout ends a spin and a block, also those of a grandchi
     for (auto* const hang : {spin_a_minute, block_a_minute}) {
         auto const in_grandchild = [&] { return Subprocess{hang, {}}.wait().number; };
 
-        CHECK(std::holds_alternative<TimedOut>(end_of_watched(hang, tenth_ns)));
-        CHECK(std::holds_alternative<TimedOut>(end_of_watched(in_grandchild, tenth_ns)));
+        CHECK(end_of_watched(hang, tenth_ns).is_timed_out);
+        CHECK(end_of_watched(in_grandchild, tenth_ns).is_timed_out);
     }
 }
 

@@ -10,24 +10,16 @@
 
 namespace brokersim {
 
-TEST_CASE("all cores: every number is counted once", "[sim]") {
+TEST_CASE("isolated runs: every number is answered once", "[sim]") {
+    StopSignal const stop;
+    auto const run = [](std::uint64_t number, RunWatch&) { return std::to_string(number); };
     for (std::uint64_t const count : {0U, 1U, 2U, 7U, 1000U}) {
-        CHECK(sum_on_all_cores(count, [](std::uint64_t) { return true; }) == count);
-        CHECK(sum_on_all_cores(count, [](std::uint64_t n) { return n + 1; }) ==
-              count * (count + 1) / 2);
-    }
-}
-
-TEST_CASE("all cores: the share of a process that dies is counted here", "[sim]") {
-    pid_t const parent = getpid();
-    auto const dies_elsewhere = [parent](std::uint64_t) {
-        if (getpid() != parent) {
-            _exit(1);
+        std::vector<std::string> expected;
+        for (std::uint64_t number = 0; number < count; ++number) {
+            expected.push_back(std::to_string(number));
         }
-        return true;
-    };
-
-    CHECK(sum_on_all_cores(100, dies_elsewhere) == 100);
+        CHECK(run_isolated(count, run, second_ns, stop) == expected);
+    }
 }
 
 TEST_CASE("isolated runs: a crash or a hang costs only its own answer", "[sim]") {

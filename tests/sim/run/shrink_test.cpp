@@ -47,6 +47,26 @@ TEST_CASE("shrink: a first attempt that ends too early loses nothing", "[sim]") 
     CHECK(run_once(result.scenario, result.seed).signature == run.signature);
 }
 
+TEST_CASE("shrink: an attempt that another process has lost is made here", "[sim]") {
+    Scenario const scenario = without_time_to_settle();
+    RunResult const run = run_once(scenario, 5);
+    ShrinkOptions options;
+    options.path = "shrunk.json";
+    ShrinkResult const alone = shrink(scenario, run.plan, 5, run.signature, options);
+    bool has_spread = false;
+    options.spread = [&](std::uint64_t, const auto&) {
+        has_spread = true;
+        return std::vector<std::string>{"CRASH"};  // and none for the later seeds
+    };
+
+    ShrinkResult const result = shrink(scenario, run.plan, 5, run.signature, options);
+
+    CHECK(has_spread);
+    REQUIRE(result.started);
+    CHECK(result.seed == alone.seed);
+    CHECK(result.after.events == alone.after.events);
+}
+
 TEST_CASE("shrink: a run with the signature and without the mechanism is not kept", "[sim]") {
     Scenario const scenario = without_time_to_settle();
     RunResult const run = run_once(scenario, 5);
