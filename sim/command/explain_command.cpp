@@ -17,8 +17,6 @@
 #include <fmt/format.h>
 
 #include <cstdint>
-#include <expected>
-#include <filesystem>
 #include <sstream>
 #include <string>
 #include <vector>
@@ -39,14 +37,10 @@ struct ExportCommand {
 };
 
 ExitCode explain_run(const Subject& subject, const ExplainCommand& command) {
-    reports::Timeline timeline;
-    RunOptions options;
-    options.timeline = &timeline;
-    options.excerpt = ExcerptOptions{reports::upgrade_message_id(command.message)};
-    options.full_report = true;
-    options.find_needed_faults = command.message.empty();
-    RunResult const result = run_subject(subject, options);
-    warn_if_diverged(subject, result.trace_hash);
+    auto const [result, timeline, has_diverged] =
+        tell_run(subject, {.full_report = true,
+                           .excerpt = ExcerptOptions{reports::upgrade_message_id(command.message)},
+                           .find_needed_faults = command.message.empty()});
     std::string text = fmt::format("{}  seed {}  {}\n", subject.scenario.name,
                                    seed_text(subject.seed), name_of(result.verdict));
     if (!command.message.empty()) {
@@ -69,15 +63,6 @@ ExitCode explain_run(const Subject& subject, const ExplainCommand& command) {
     }
     print_text(text);
     return ExitCode::ok;
-}
-
-bool is_history(const std::string& path) {
-    constexpr std::size_t enough = 4096;
-    std::error_code ignored;
-    auto const begin = std::filesystem::is_regular_file(path, ignored)
-                           ? read_text(path, enough)
-                           : std::unexpected{std::string{}};
-    return begin && kind_of(begin->text) == FileKind::history;
 }
 
 /// Exports a recorded client history. It has no run to repeat, so only some formats are possible.
@@ -111,13 +96,8 @@ ExitCode export_history(const std::string& path, const std::string& format) {
 }
 
 ExitCode export_run(const Subject& subject, const ExportCommand& command) {
-    reports::Timeline timeline;
     std::string text;
-    RunOptions options;
-    options.timeline = &timeline;
-    options.history_json = &text;
-    RunResult const result = run_subject(subject, options);
-    warn_if_diverged(subject, result.trace_hash);
+    auto const [result, timeline, has_diverged] = tell_run(subject, {.history_json = &text});
     if (command.format == "perfetto") {
         text = reports::perfetto_json(timeline);
     } else if (command.format == "shiviz") {
@@ -146,7 +126,7 @@ ExitCode export_command(const ExportCommand& command, const std::vector<std::str
     if (!command.message.empty() && command.format != "shiviz") {
         warn("--message is ignored: it is only for --format shiviz");
     }
-    if (is_history(command.subject.name)) {
+    if (kind_of_file(command.subject.name) == FileKind::history) {
         return export_history(command.subject.name, command.format);
     }
     return observe(command.subject, arguments,

@@ -28,10 +28,7 @@ std::string faults_between(const Subject& subject, const reports::FuturesAfter& 
                            const reports::FuturesAfter& after) {
     constexpr std::size_t lines_max = 8;
     reports::Timeline timeline;
-    RunOptions options;
-    options.timeline = &timeline;
-    options.excerpt.emplace();
-    run_subject(subject, options);
+    run_subject(subject, {.timeline = &timeline, .excerpt = ExcerptOptions{}});
     std::erase_if(timeline.faults, [&](const reports::Fault& fault) {
         return !fault.effective || fault.event <= before.event || fault.event > after.event;
     });
@@ -62,7 +59,7 @@ std::string deciding_lines(const Subject& subject, const reports::FutureCurve& c
     }
     std::string lines;
     EventLog events{[&](std::string_view line) { lines += line; }};
-    events.print(after.event, after.event);
+    events.print({after.event, after.event});
     run_subject(subject, {.sink = &events, .diagnose = false});
     // The start of a network fault appears in no broker's log.
     return lines.empty() ? faults_between(subject, before, after) : lines;
@@ -89,15 +86,12 @@ std::string next_command(const Subject& subject, const reports::FutureCurve& cur
 
 reports::FutureCurve find_decision(const Subject& subject, const RunResult& result,
                                    std::uint64_t runs, const StopSignal& stop) {
-    FutureOptions options;
-    options.runs = runs;
-    options.last = result.diagnosis.event > 0 ? result.diagnosis.event : result.events;
-    options.plan = subject.recorded_plan();
+    FutureOptions options{.runs = runs, .last = failed_at(result), .plan = subject.recorded_plan()};
     // If the clients saw an anomaly, a rerun counts as failed only if it shows the same anomaly,
     // because an invariant may break long before the damage is certain.
     const std::vector<reports::Finding>& anomalies = result.judgement.anomalies;
     bool const counts_damage = !anomalies.empty() && !needs_log_ends(anomalies.front().code);
-    options.fails = [&](const RunResult& future) {
+    auto const fails = [&](const RunResult& future) {
         return counts_damage ? future.judgement.count(anomalies.front().code) > 0
                              : future.violates(result.violated.front());
     };
@@ -107,11 +101,11 @@ reports::FutureCurve find_decision(const Subject& subject, const RunResult& resu
     std::int64_t const limit_ns =
         std::min(subject.scenario.run.wall_limit.nanoseconds(),
                  static_cast<std::int64_t>(result.events) * ns_per_event_max);
-    options.count = [&](reports::FuturesAfter& point, const FutureFails& fails) {
+    options.count = [&](reports::FuturesAfter& point, const PlayFuture& play) {
         std::vector<std::string> const answers = run_isolated(
             point.runs,
             [&](std::uint64_t number, RunWatch& watch) {
-                return fails(number, &watch) ? "fails" : "holds";
+                return fails(play(number, &watch)) ? "fails" : "holds";
             },
             limit_ns, stop);
         point.failed = static_cast<std::uint64_t>(std::ranges::count(answers, "fails"));

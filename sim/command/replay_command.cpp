@@ -51,14 +51,10 @@ struct Marked {
 };
 Marked run_marked(const Subject& subject) {
     EventLog events;
-    Marked marked{run_subject(subject, {.full_report = true,
-                                        .observer = &events,
-                                        .keep_states = true,
-                                        .states_max = EventLog::states_max,
-                                        .find_needed_faults = true}),
-                  {}};
-    marked.marks = events.with_states(marked.result.states);
-    return marked;
+    RunResult result =
+        run_subject(subject, events.marking({.full_report = true, .find_needed_faults = true}));
+    std::vector<reports::EventMark> marks = events.with_states(result.states);
+    return {std::move(result), std::move(marks)};
 }
 
 std::string side(std::string_view who, const std::vector<reports::EventMark>& marks,

@@ -6,7 +6,6 @@
 #include "reports/diagnosis/lanes.h"
 #include "scenarios/src/format/scenario.h"
 #include "sim/command/command_line.h"
-#include "sim/findings/event_log.h"
 #include "sim/findings/run_text.h"
 #include "sim/process/exit_code.h"
 #include "sim/process/own_executable.h"
@@ -38,6 +37,19 @@ std::string debugger_text(const Subject& subject, std::uint64_t event) {
         shell_quoted(own_executable()), replay, event, shell_quoted(alias));
 }
 
+std::optional<EventRange> parse_window(const std::string& text, std::uint64_t fail) {
+    std::size_t const dots = text.find("..");
+    if (dots == std::string::npos) {
+        return std::nullopt;
+    }
+    std::optional<std::uint64_t> const from = parse_event(text.substr(0, dots), fail);
+    std::optional<std::uint64_t> const to = parse_event(text.substr(dots + 2), fail);
+    if (!from || !to || *from > *to) {
+        return std::nullopt;
+    }
+    return EventRange{*from, *to};
+}
+
 }  // namespace
 
 std::optional<std::uint64_t> parse_event(const std::string& text, std::uint64_t fail) {
@@ -53,23 +65,7 @@ std::optional<std::uint64_t> parse_event(const std::string& text, std::uint64_t 
     }
     return text[4] == '+' ? fail + *by : fail > *by ? fail - *by : 0;
 }
-std::uint64_t failed_at(const RunResult& result) {
-    return result.diagnosis.event > 0 ? result.diagnosis.event : result.events;
-}
 
-std::optional<ReplayLog::Window> ReplayLog::parse_window(const std::string& text,
-                                                         std::uint64_t fail) {
-    std::size_t const dots = text.find("..");
-    if (dots == std::string::npos) {
-        return std::nullopt;
-    }
-    std::optional<std::uint64_t> const from = parse_event(text.substr(0, dots), fail);
-    std::optional<std::uint64_t> const to = parse_event(text.substr(dots + 2), fail);
-    if (!from || !to || *from > *to) {
-        return std::nullopt;
-    }
-    return Window{*from, *to};
-}
 ReplayLog::ReplayLog(const LogOptions& options) : options_{options} {
     std::istringstream words{options.filter};
     for (std::string word; std::getline(words, word, ',');) {
@@ -101,15 +97,12 @@ ReplayLog::ReplayLog(const LogOptions& options) : options_{options} {
     }
 }
 
-ReplayLog::Window ReplayLog::window_of(std::uint64_t fail, std::uint64_t last) const {
-    constexpr std::uint64_t before = 200;
-    constexpr std::uint64_t after = 20;
-    std::optional<Window> window = Window{};
+EventRange ReplayLog::window_of(std::uint64_t fail, std::uint64_t last) const {
+    std::optional<EventRange> window = EventRange{};
     if (!options_.window.empty()) {
         window = parse_window(options_.window, fail);
     } else if (options_.log == "full" && message_.empty()) {
-        std::uint64_t const focus = until_ ? std::min(*until_, last) : fail;
-        window = Window{focus - std::min(focus, before), focus + after};
+        window = EventRange::around(until_ ? std::min(*until_, last) : fail);
     }
     if (!window) {
         fail_with(ExitCode::usage, "--window \"{}\" ends before it begins: FAIL is event {}",
@@ -142,7 +135,7 @@ ReplayLog::Events ReplayLog::filtered_events(const Subject& subject) const {
     return its;
 }
 
-void ReplayLog::print_lanes(const Subject& subject, const Window& window) const {
+void ReplayLog::print_lanes(const Subject& subject, const EventRange& window) const {
     reports::Timeline timeline;
     RunResult const result =
         run_subject(subject, {.timeline = &timeline, .excerpt = ExcerptOptions{message_}});
@@ -159,13 +152,13 @@ void ReplayLog::print_lanes(const Subject& subject, const Window& window) const 
     print_text(reports::lanes_text(timeline, lanes));
 }
 
-bool ReplayLog::play(const Subject& subject, const Window& window, const Events& only,
+bool ReplayLog::play(const Subject& subject, const EventRange& window, const Events& only,
                      std::span<const Violation> violations) const {
     EventLog events;
 
     bool const prints = options_.log == "full";
     if (prints) {
-        events.print(window.from, window.to, only);
+        events.print(window, only);
         for (const Violation& violation : violations) {
             events.remark(violation.event,
                           fmt::format("VIOLATED {}: {}", violation.id, violation.text));
@@ -219,7 +212,7 @@ bool ReplayLog::print_rest(const Subject& subject, const RunResult& result) {
         warn("{}: the run ends with event {}", break_at_ > result.events ? "--break-at" : "--until",
              result.events);
     }
-    Window const window = window_of(failed_at(result), result.events);
+    EventRange const window = window_of(failed_at(result), result.events);
     if (options_.log == "short") {
         print_lanes(subject, window);
     }

@@ -1,6 +1,7 @@
 // The log of `replay`, and the options that stop it at an event.
 #pragma once
 
+#include "sim/findings/event_log.h"
 #include "sim/findings/subject.h"
 
 #include <cstdint>
@@ -14,9 +15,6 @@ namespace brokersim {
 /// Parses an event number, FAIL, FAIL-N or FAIL+N; nothing if `text` is none of these. fail: the
 /// number that FAIL stands for.
 std::optional<std::uint64_t> parse_event(const std::string& text, std::uint64_t fail);
-
-/// The event of the failure, or the last one of a run that does not fail.
-std::uint64_t failed_at(const RunResult& result);
 
 /// The options as typed; empty: not given.
 struct LogOptions {
@@ -40,19 +38,13 @@ public:
     bool print_rest(const Subject& subject, const RunResult& result);
 
 private:
-    /// An inclusive range of events.
-    struct Window {
-        std::uint64_t from = 0;
-        std::uint64_t to = UINT64_MAX;
-    };
     using Events = std::optional<std::vector<std::uint64_t>>;  // ascending; nothing: all
 
-    static std::optional<Window> parse_window(const std::string& text, std::uint64_t fail);
-    [[nodiscard]] Window window_of(std::uint64_t fail, std::uint64_t last) const;
+    [[nodiscard]] EventRange window_of(std::uint64_t fail, std::uint64_t last) const;
     [[nodiscard]] Events filtered_events(const Subject& subject) const;
-    void print_lanes(const Subject& subject, const Window& window) const;
+    void print_lanes(const Subject& subject, const EventRange& window) const;
     /// violations: found by an earlier pass; the log marks them.
-    [[nodiscard]] bool play(const Subject& subject, const Window& window, const Events& only,
+    [[nodiscard]] bool play(const Subject& subject, const EventRange& window, const Events& only,
                             std::span<const Violation> violations) const;
 
     LogOptions options_;

@@ -91,14 +91,8 @@ bool keep_recorded_page(const files::path& page) {
 }
 
 ExitCode report_run(const Subject& subject, const ReportCommand& command) {
-    reports::Timeline timeline;
-    RunOptions options;
-    options.timeline = &timeline;
-    options.excerpt.emplace();
-    options.full_report = true;
-    options.find_needed_faults = true;
-    RunResult const result = run_subject(subject, options);
-    bool const diverged = warn_if_diverged(subject, result.trace_hash);
+    auto const [result, timeline, has_diverged] = tell_run(
+        subject, {.full_report = true, .excerpt = ExcerptOptions{}, .find_needed_faults = true});
     std::string const again = subject.as_typed();
     std::string out = command.out;
     if (subject.folder.empty()) {
@@ -108,7 +102,7 @@ ExitCode report_run(const Subject& subject, const ReportCommand& command) {
         out = out.empty() ? usual : out;
     } else if (out.empty()) {
         out = (files::path{subject.folder} / "report.html").string();
-        if (diverged && !keep_recorded_page(out)) {
+        if (has_diverged && !keep_recorded_page(out)) {
             return ExitCode::environment;
         }
     }
@@ -123,10 +117,9 @@ ExitCode report_run(const Subject& subject, const ReportCommand& command) {
             say(reports::futures_sentence(*decision) + "\n" + decision->deciding_lines);
         }
     }
-    PageExtras extras;
-    extras.futures = decision ? &*decision : nullptr;
-    extras.suspects = suspects_of(subject);
-    return worse(write_page(out, page_of(of, result, timeline, again, extras)),
+    std::string const page =
+        page_of(of, result, timeline, again, decision ? &*decision : nullptr, suspects_of(subject));
+    return worse(write_page(out, page),
                  decision && decision->is_stopped ? stop.exit_code() : ExitCode::ok);
 }
 

@@ -8,8 +8,6 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
-#ifdef BROKERSIM_COVERAGE
-
 // NOLINTBEGIN(bugprone-reserved-identifier, readability-identifier-naming)
 extern "C" {
 // The linker sets these two symbols to the start and the end of the program's code.
@@ -128,7 +126,11 @@ bool ends_callback_call(std::uintptr_t offset) {
 }  // namespace
 
 bool has_coverage() {
+#ifdef BROKERSIM_COVERAGE
     return true;
+#else
+    return false;
+#endif
 }
 
 void begin_coverage() {
@@ -202,32 +204,3 @@ void __sanitizer_cov_trace_pc() {
         }
     }
 }
-
-#else
-
-namespace brokersim {
-
-bool has_coverage() {
-    return false;
-}
-void begin_coverage() {}
-std::span<const Block> covered_blocks() {
-    return {};
-}
-std::span<const BlockLevel> reached_levels() {
-    return {};
-}
-std::uint32_t count_of(Block /*block*/) {
-    return 0;
-}
-void silence(Block /*block*/) {}
-std::uint64_t address_of(Block /*block*/) {
-    return 0;
-}
-std::vector<std::uint64_t> all_block_addresses() {
-    return {};
-}
-
-}  // namespace brokersim
-
-#endif

@@ -11,7 +11,6 @@
 #include "reports/results/results.h"
 #include "scenarios/writer.h"
 #include "sim/engine/run_watch.h"
-#include "sim/engine/work_text.h"
 #include "sim/findings/event_log.h"
 #include "sim/findings/run_text.h"
 #include "sim/planted/mutant.h"
@@ -32,44 +31,23 @@ namespace {
 
 namespace files = std::filesystem;
 
-constexpr std::uint64_t events_before = 200;
-constexpr std::uint64_t events_after = 20;
 constexpr std::size_t bundle_bytes_max = std::size_t{8} << 20U;
 constexpr std::size_t named_messages_max = 10'000;
 
-/// Records the events around the failure, with the brokers' trace lines. Ends the run once it has
-/// these events and all that trace.hash stores.
-class EventsAround final : public TraceSink, public RunWatch {
+/// Ends a run soon after the event `last`, and unlike EventLog::until() with a result.
+class EndAfter final : public RunWatch {
 public:
-    explicit EventsAround(std::uint64_t event)
-        : from_{event > events_before ? event - events_before : 1}, to_{event + events_after} {}
+    explicit EndAfter(std::uint64_t last) : last_{last} {}
 
-    [[nodiscard]] const std::string& text() const { return text_; }
-
-    [[nodiscard]] bool wants(std::uint64_t event) const override {
-        return event >= from_ && event <= to_;
-    }
-    void line(std::uint64_t event, Time time, std::string_view text) override {
-        text_ += event_line(event, time.nanoseconds(), "    " + std::string{text});
-    }
-
-    [[nodiscard]] bool ends_run() const override {
-        return event_ > std::max<std::uint64_t>(to_, reports::event_marks_max);
-    }
-    void on_event(std::uint64_t event, Time now, const Work& work) override {
+    [[nodiscard]] bool ends_run() const override { return event_ > last_; }
+    void on_event(std::uint64_t event, Time /*now*/, const Work& /*work*/) override {
         event_ = event;
-        if (wants(event)) {
-            text_ += event_line(event, now.nanoseconds(),
-                                work_text(static_cast<std::uint8_t>(work.kind), work.target));
-        }
     }
     void on_end() override {}
 
 private:
-    std::uint64_t from_;
-    std::uint64_t to_;
+    std::uint64_t last_;
     std::uint64_t event_ = 0;
-    std::string text_;
 };
 
 /// The command-line words that name the run: its scenario and seed, which work on every machine. A
@@ -190,19 +168,15 @@ std::expected<std::string, std::string> write_files(const files::path& folder,
 /// Builds all files of the bundle except repro.json. Repeats the run to record its events.
 BundleFiles files_of(const BundleOf& of, const RunResult& result, const reports::Timeline& timeline,
                      const std::string& history, const std::string& subject) {
-    EventLog events;
-    EventsAround around{result.diagnosis.event > 0 ? result.diagnosis.event : result.events};
-    RunOptions options;
-    options.observer = &events;
-    options.sink = &around;
-    options.watch = &around;
-    options.judge = false;
-    options.keep_states = true;
-    options.states_max = EventLog::states_max;
-    options.diagnose = false;
-    options.plan = of.plan;
-    RunResult const marked = run_once(of.scenario, of.seed, options);
-    std::vector<reports::EventMark> const marks = events.with_states(marked.states);
+    std::string lines;
+    EventLog events{[&](std::string_view line) { lines += line; }};
+    EventRange const around = EventRange::around(failed_at(result));
+    events.print({std::max<std::uint64_t>(around.from, 1), around.to});
+    EndAfter end{std::max<std::uint64_t>(around.to, reports::event_marks_max)};
+    RunResult const marked = run_once(
+        of.scenario, of.seed,
+        events.marking(
+            {.judge = false, .sink = &events, .diagnose = false, .plan = of.plan, .watch = &end}));
     reports::LaneFilter lanes;
     if (!result.diagnosis.messages.empty()) {
         lanes.messages = {result.diagnosis.messages.front()};
@@ -214,17 +188,18 @@ BundleFiles files_of(const BundleOf& of, const RunResult& result, const reports:
             {"failure.txt", failure_text(result)},
             {"explain.txt", failure_story(result, timeline)},
             {"report.txt", report_text(result)},
-            {"events.txt", around.text()},
+            {"events.txt", lines},
             {"timeline.txt", reports::lanes_text(timeline, lanes)},
             {"report.html", page_of(of, result, timeline, subject)},
-            {"trace.hash", reports::encode_marks(marks)},
+            {"trace.hash", reports::encode_marks(events.with_states(marked.states))},
             {"history.jsonl", history}};
 }
 
 }  // namespace
 
 std::string page_of(const BundleOf& of, const RunResult& result, const reports::Timeline& timeline,
-                    const std::string& subject, const PageExtras& extras) {
+                    const std::string& subject, const reports::FutureCurve* futures,
+                    const std::string& suspects) {
     reports::Repro const repro = make_repro(of, result, timeline);
     std::string story;
     if (result.verdict == RunVerdict::fail) {
@@ -237,10 +212,9 @@ std::string page_of(const BundleOf& of, const RunResult& result, const reports::
         headline = result.inconclusive_reasons.front();
     }
     bool const is_harmless = result.judged && result.judgement.anomalies.empty();
-    return reports::run_page(
-        reports::RunPage{repro, timeline, result.diagnosis, story, report_text(result), subject,
-                         headline, extras.futures, extras.suspects, is_harmless, excuses_of(result),
-                         result.send_rates, result.ack_gap});
+    return reports::run_page(reports::RunPage{
+        repro, timeline, result.diagnosis, story, report_text(result), subject, headline, futures,
+        suspects, is_harmless, excuses_of(result), result.send_rates, result.ack_gap});
 }
 
 WrittenBundle write_bundle(const std::string& root, const BundleOf& of) {

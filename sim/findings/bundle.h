@@ -22,14 +22,11 @@ struct BundleOf {
     bool repro_only = false;  // write only repro.json, from which the other files can be made
 };
 
-/// Optional sections of a run's HTML page.
-struct PageExtras {
-    const reports::FutureCurve* futures = nullptr;
-    std::string suspects;  // the text of `locate`
-};
 /// The HTML page of a run that was made with a timeline. subject: as typed on a command line.
+/// futures, and suspects (the text of `locate`): optional sections.
 std::string page_of(const BundleOf& of, const RunResult& result, const reports::Timeline& timeline,
-                    const std::string& subject, const PageExtras& extras = {});
+                    const std::string& subject, const reports::FutureCurve* futures = nullptr,
+                    const std::string& suspects = {});
 /// Where bundles go unless a command names another folder.
 inline constexpr const char* usual_bundles = "runs/last";
 

@@ -16,6 +16,16 @@ std::string event_line(std::uint64_t event, std::int64_t time_ns, std::string_vi
     return fmt::format("{:>8}  {:>12}  {}\n", event, reports::seconds_text(time_ns), text);
 }
 
+std::uint64_t failed_at(const RunResult& result) {
+    return result.diagnosis.event > 0 ? result.diagnosis.event : result.events;
+}
+
+EventRange EventRange::around(std::uint64_t event) {
+    constexpr std::uint64_t before = 200;
+    constexpr std::uint64_t after = 20;
+    return {event - std::min(event, before), event + after};
+}
+
 bool is_listed(const std::optional<std::vector<std::uint64_t>>& events, std::uint64_t event) {
     return !events || std::binary_search(events->begin(), events->end(), event);
 }
@@ -28,7 +38,7 @@ void EventLog::on_step(std::uint32_t node, std::uint32_t /*incarnation*/,
 }
 
 bool EventLog::wants(std::uint64_t event) const {
-    return event >= print_from_ && event <= print_to_ && is_listed(only_, event);
+    return event >= printed_.from && event <= printed_.to && is_listed(only_, event);
 }
 
 void EventLog::line(std::uint64_t event, Time time, std::string_view text) {
@@ -63,6 +73,13 @@ void EventLog::on_event(std::uint64_t number, Time time, const Work& work) {
         std::fflush(nullptr);
         std::raise(SIGTRAP);
     }
+}
+
+RunOptions EventLog::marking(RunOptions options) {
+    options.observer = this;
+    options.keep_states = true;
+    options.states_max = reports::event_marks_max + 1;  // the first is the initial state
+    return options;
 }
 
 std::vector<reports::EventMark> EventLog::with_states(

@@ -4,6 +4,7 @@
 #include "files/output.h"
 #include "reports/results/bundle.h"
 #include "sim/observer.h"
+#include "sim/run.h"
 #include "sim/trace.h"
 
 #include <cstdint>
@@ -21,6 +22,18 @@ struct RunLeft {
     std::uint64_t event = 0;
 };
 
+/// The event of the failure, or the last one of a run that does not fail.
+std::uint64_t failed_at(const RunResult& result);
+
+/// Both ends are inclusive.
+struct EventRange {
+    std::uint64_t from = 0;
+    std::uint64_t to = UINT64_MAX;
+
+    /// The events that are shown of a failure at `event`, unless the user names others.
+    static EventRange around(std::uint64_t event);
+};
+
 /// Pass it as the sink of the run as well, for the brokers' own lines.
 class EventLog final : public RunObserver, public TraceSink {
 public:
@@ -34,10 +47,8 @@ public:
     /// Ends the run (throws RunLeft) after the event with this number.
     void until(std::uint64_t event) { until_ = event; }
     /// Prints the events of this range; with `only`, an ascending list, just those among them.
-    void print(std::uint64_t from, std::uint64_t to,
-               std::optional<std::vector<std::uint64_t>> only = {}) {
-        print_from_ = from;
-        print_to_ = to;
+    void print(EventRange range, std::optional<std::vector<std::uint64_t>> only = {}) {
+        printed_ = range;
         only_ = std::move(only);
     }
     [[nodiscard]] bool wants(std::uint64_t event) const override;
@@ -55,8 +66,8 @@ public:
     void on_event(std::uint64_t number, Time time, const Work& work) override;
     void on_step(std::uint32_t node, std::uint32_t incarnation, const broker::Node& state) override;
 
-    /// Maximum state hashes that with_states() reads: the initial one, and one per recorded event.
-    static constexpr std::size_t states_max = reports::event_marks_max + 1;
+    /// Adds what with_states() needs to the options of a run.
+    [[nodiscard]] RunOptions marking(RunOptions options);
     /// Returns one mark per recorded event (kind, target and time), with the state hash after that
     /// event taken from `states`. Event N has index N - 1.
     [[nodiscard]] std::vector<reports::EventMark> with_states(
@@ -68,8 +79,7 @@ private:
     std::vector<reports::EventMark> marks_;
     std::optional<std::uint64_t> break_at_;
     std::optional<std::uint64_t> until_;
-    std::uint64_t print_from_ = 1;
-    std::uint64_t print_to_ = 0;
+    EventRange printed_{1, 0};
     std::optional<std::vector<std::uint64_t>> only_;
     std::uint32_t watched_ = 0;
     std::uint64_t event_ = 0;

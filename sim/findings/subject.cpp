@@ -2,7 +2,6 @@
 #include "sim/findings/subject.h"
 
 #include "faults/fault.h"
-#include "files/file_kind.h"
 #include "files/text_input.h"
 #include "reports/diagnosis/timeline.h"
 #include "reports/results/upgrade.h"
@@ -25,16 +24,6 @@ namespace {
 
 namespace files = std::filesystem;
 
-bool is_repro(const files::path& path) {
-    std::error_code error;
-    if (!files::is_regular_file(path, error)) {
-        return false;
-    }
-    constexpr std::size_t enough = 4096;
-    auto const begin = read_text(path.string(), enough);
-    return begin && kind_of(begin->text) == FileKind::bundle;
-}
-
 /// The path of a bundle's repro.json: `name` itself, or a file in the folder `name`, which a
 /// browser may have renamed. Empty if `name` is not a bundle.
 files::path repro_of(const std::string& name) {
@@ -42,7 +31,8 @@ files::path repro_of(const std::string& name) {
     if (!files::is_directory(name, error)) {
         bool const is_named = files::path{name}.filename() == "repro.json" ||
                               (name.ends_with(".repro.json") && files::exists(name, error));
-        return is_named || is_repro(name) ? files::path{name} : files::path{};
+        return is_named || kind_of_file(name) == FileKind::bundle ? files::path{name}
+                                                                  : files::path{};
     }
     files::path usual = files::path{name} / "repro.json";
     if (files::exists(usual, error)) {
@@ -50,7 +40,7 @@ files::path repro_of(const std::string& name) {
     }
     std::vector<files::path> found;
     for (const files::directory_entry& entry : files::directory_iterator{name, error}) {
-        if (is_repro(entry.path())) {
+        if (kind_of_file(entry.path()) == FileKind::bundle) {
             found.push_back(entry.path());
         }
     }
@@ -176,14 +166,17 @@ std::string Subject::as_typed() const {
     return folder.empty() ? typed_run(name, seed) : shell_quoted(name);
 }
 
-bool warn_if_diverged(const Subject& subject, std::uint64_t trace_hash) {
-    if (!subject.repro || subject.is_unseen() || subject.repro->trace_hash == trace_hash) {
-        return false;
+RunStory tell_run(const Subject& subject, RunOptions options) {
+    RunStory story;
+    options.timeline = &story.timeline;
+    story.result = run_subject(subject, options);
+    story.has_diverged = subject.repro && subject.repro->trace_hash != story.result.trace_hash;
+    if (story.has_diverged) {
+        warn(
+            "this build plays another run than the bundle recorded; `replay` shows where they "
+            "diverge");
     }
-    warn(
-        "this build plays another run than the bundle recorded; `replay` shows where "
-        "they diverge");
-    return true;
+    return story;
 }
 
 std::uint32_t find_message(const reports::Timeline& timeline, const std::string& id) {
@@ -196,6 +189,14 @@ std::uint32_t find_message(const reports::Timeline& timeline, const std::string&
             id, timeline.messages.empty() ? 0 : timeline.messages.back().producer);
     }
     return *message;
+}
+
+FileKind kind_of_file(const std::string& path) {
+    constexpr std::size_t enough = 4096;
+    if (std::error_code error; !files::is_regular_file(path, error)) {
+        return FileKind::unknown;
+    }
+    return kind_of(read_text(path, enough).value_or(Text{}).text);
 }
 
 bool is_bundle(const std::string& name) {

@@ -1,6 +1,7 @@
 // The subject of a command: one run, named by a bundle or by a scenario and a seed.
 #pragma once
 
+#include "files/file_kind.h"
 #include "reports/results/bundle.h"
 #include "scenarios/src/format/scenario.h"
 #include "sim/process/exit_code.h"
@@ -46,9 +47,6 @@ struct Subject {
     [[nodiscard]] std::string reproducing_path() const;
 };
 
-/// Warns if the run with this hash is not the one that the bundle recorded. Returns whether it did.
-bool warn_if_diverged(const Subject& subject, std::uint64_t trace_hash);
-
 /// Finds the run. Fails with usage, scenario, or cannot_judge (this build cannot read the bundle).
 Subject find_subject(const SubjectWords& words);
 
@@ -63,8 +61,19 @@ ExitCode observe(const SubjectWords& words, const std::vector<std::string>& argu
 /// that does not end.
 RunResult run_subject(const Subject& subject, RunOptions options = {});
 
+struct RunStory {
+    RunResult result;
+    reports::Timeline timeline;
+    bool has_diverged = false;  // the bundle has recorded another run
+};
+/// run_subject() with a timeline, for work that observe() runs. Warns if the run has diverged.
+RunStory tell_run(const Subject& subject, RunOptions options);
+
 /// The message with this id, PRODUCER/NUMBER. Fails with usage if the run has none.
 std::uint32_t find_message(const reports::Timeline& timeline, const std::string& id);
+
+/// Unknown unless it is a regular file that can be read.
+FileKind kind_of_file(const std::string& path);
 
 /// Whether `name` is a bundle: its folder, or its repro.json under any name.
 bool is_bundle(const std::string& name);

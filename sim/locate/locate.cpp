@@ -2,6 +2,7 @@
 #include "sim/locate/locate.h"
 
 #include "reports/results/groups.h"
+#include "sim/findings/event_log.h"
 #include "sim/process/own_executable.h"
 #include "sim/runner/worker.h"
 
@@ -16,7 +17,7 @@ FailurePlace place_of(const RunResult& result) {
     }
     // No invariant was violated at an event: only the clients or the end of the run show the
     // failure.
-    return {result.diagnosis.event > 0 ? result.diagnosis.event : result.events, 0};
+    return {failed_at(result), 0};
 }
 
 }  // namespace

@@ -26,83 +26,30 @@ public:
     std::vector<std::int64_t> times;  // by event - 1
 };
 
+/// Builds a FutureCurve by choosing and measuring branch points.
 class Futures {
 public:
     Futures(const Scenario& scenario, std::uint64_t seed, const FutureOptions& options)
-        : scenario_{scenario}, seed_{seed}, options_{options} {
-        Times times;
-        RunOptions once;
-        once.plan = options.plan;
-        past_ = play(scenario, seed, once, &times);
-        times_ = std::move(times.times);
-        begins_ = draw_run(scenario, seed).warm_up;
-    }
+        : scenario_{scenario},
+          seed_{seed},
+          options_{options},
+          plan_{play(scenario, seed, {.plan = options.plan}, &past_).plan},
+          begins_{draw_run(scenario, seed).warm_up} {}
 
-    [[nodiscard]] std::uint64_t events() const { return times_.size(); }
-
-    [[nodiscard]] FuturesAfter after(std::uint64_t event) const {
-        FuturesAfter point;
-        point.event = event;
-        point.time_ns = event == 0 ? 0 : times_[event - 1];
-        point.runs = options_.runs;
-        auto const fails = [&](std::uint64_t future, RunWatch* watch) {
-            std::uint64_t const drawn = broker::fold64(seed_, future + 1);
-            std::vector<Element> const plan = plan_after(point, drawn);
-            RunOptions options;
-            options.plan = &plan;
-            options.watch = watch;
-            options.branch = Branch{event, drawn, past_.plan.size()};
-            return options_.fails(play(scenario_, seed_, options, nullptr));
-        };
-        if (options_.count) {
-            options_.count(point, fails);
-            return point;
+    FutureCurve draw() && {
+        std::uint64_t const events = past_.times.size();
+        extend(std::min(options_.last, events), first_points);
+        // If failure is not yet certain at the last point, measure up to the end of the run:
+        // clients can lose a message long after the first broken rule.
+        if (!curve_.points.empty() && curve_.points.back().failed != curve_.points.back().runs) {
+            extend(events, first_points / 2);
         }
-        for (std::uint64_t future = 0; future < point.runs; ++future) {
-            point.failed += fails(future, nullptr) ? 1U : 0U;
-        }
-        return point;
+        narrow();
+        curve_.is_stopped = stops();
+        return std::move(curve_);
     }
 
 private:
-    /// The faults of a continuation from `point`: the original plan, which reproduces the run so
-    /// far, plus the later random faults of the seed `drawn`. At `point`, the original's pending
-    /// random faults are cancelled.
-    [[nodiscard]] std::vector<Element> plan_after(const FuturesAfter& point,
-                                                  std::uint64_t drawn) const {
-        Duration const now = Duration{point.time_ns} - begins_;
-        std::vector<Element> plan = past_.plan;
-        for (Element& element : draw_other_faults(scenario_, seed_, drawn)) {
-            if (element.trigger.earliest() - element[arg::age] > now &&
-                !changes_past(element.kind)) {
-                element.id = "later-" + element.id;
-                plan.push_back(std::move(element));
-            }
-        }
-        return plan;
-    }
-
-    /// Whether adding this kind of fault would change the past: brokers are told at their start
-    /// whether the plan may make a sync lie.
-    [[nodiscard]] bool changes_past(FaultKind kind) const {
-        return kind->has(Trait::false_syncs) &&
-               std::ranges::find(past_.plan, kind, &Element::kind) == past_.plan.end();
-    }
-
-    const Scenario& scenario_;
-    std::uint64_t seed_;
-    const FutureOptions& options_;
-    RunResult past_;
-    std::vector<std::int64_t> times_;
-    Duration begins_;
-};
-
-/// Builds a FutureCurve by choosing and measuring branch points.
-class Points {
-public:
-    Points(const Futures& futures, const FutureOptions& options)
-        : futures_{futures}, options_{options} {}
-
     /// Adds `count` evenly spaced points after the last one, up to the event `last`.
     void extend(std::uint64_t last, std::uint64_t count) {
         std::vector<FuturesAfter>& points = curve_.points;
@@ -117,9 +64,7 @@ public:
             }
         }
     }
-    [[nodiscard]] bool ends_certain() const {
-        return curve_.points.empty() || curve_.points.back().failed == curve_.points.back().runs;
-    }
+
     /// Finds the largest rise, and adds points inside it.
     void narrow() {
         std::vector<FuturesAfter>& points = curve_.points;
@@ -134,21 +79,47 @@ public:
             choose_rise();
         }
     }
-    FutureCurve take() {
-        curve_.is_stopped = stops();
-        return std::move(curve_);
-    }
 
-private:
     [[nodiscard]] bool stops() const { return options_.stops && options_.stops(); }
 
     /// Measures and inserts a point, unless a stop request interrupts its futures.
     void add(std::size_t place, std::uint64_t event) {
-        FuturesAfter const point = futures_.after(event);
+        FuturesAfter point{event, event == 0 ? 0 : past_.times[event - 1], options_.runs};
+        options_.count(point, [&](std::uint64_t future, RunWatch* watch) {
+            std::uint64_t const drawn = broker::fold64(seed_, future + 1);
+            std::vector<Element> const plan = plan_after(point, drawn);
+            return play(scenario_, seed_,
+                        {.plan = &plan, .branch = {event, drawn, plan_.size()}, .watch = watch},
+                        nullptr);
+        });
         if (!stops()) {
             curve_.points.insert(curve_.points.begin() + static_cast<std::ptrdiff_t>(place), point);
             curve_.unjudged += options_.runs - point.runs;
         }
+    }
+
+    /// The faults of a continuation from `point`: the original plan, which reproduces the run so
+    /// far, plus the later random faults of the seed `drawn`. At `point`, the original's pending
+    /// random faults are cancelled.
+    [[nodiscard]] std::vector<Element> plan_after(const FuturesAfter& point,
+                                                  std::uint64_t drawn) const {
+        Duration const now = Duration{point.time_ns} - begins_;
+        std::vector<Element> plan = plan_;
+        for (Element& element : draw_other_faults(scenario_, seed_, drawn)) {
+            if (element.trigger.earliest() - element[arg::age] > now &&
+                !changes_past(element.kind)) {
+                element.id = "later-" + element.id;
+                plan.push_back(std::move(element));
+            }
+        }
+        return plan;
+    }
+
+    /// Whether adding this kind of fault would change the past: brokers are told at their start
+    /// whether the plan may make a sync lie.
+    [[nodiscard]] bool changes_past(FaultKind kind) const {
+        return kind->has(Trait::false_syncs) &&
+               std::ranges::find(plan_, kind, &Element::kind) == plan_.end();
     }
 
     /// Finds the largest significant rise, among the closest pairs of points that have one.
@@ -172,8 +143,12 @@ private:
         }
     }
 
-    const Futures& futures_;
+    const Scenario& scenario_;
+    std::uint64_t seed_;
     const FutureOptions& options_;
+    Times past_;
+    std::vector<Element> plan_;  // of the original run, which fills past_
+    Duration begins_;
     FutureCurve curve_;
 };
 
@@ -181,16 +156,7 @@ private:
 
 reports::FutureCurve draw_futures(const Scenario& scenario, std::uint64_t seed,
                                   const FutureOptions& options) {
-    Futures const futures{scenario, seed, options};
-    Points points{futures, options};
-    points.extend(std::min(options.last, futures.events()), first_points);
-    // If failure is not yet certain at the last point, measure up to the end of the run: clients
-    // can lose a message long after the first broken rule.
-    if (!points.ends_certain()) {
-        points.extend(futures.events(), first_points / 2);
-    }
-    points.narrow();
-    return points.take();
+    return Futures{scenario, seed, options}.draw();
 }
 
 }  // namespace brokersim

@@ -11,19 +11,17 @@
 
 namespace brokersim {
 
-/// Plays the continuation (future) with this number, and returns whether it fails. watch: may be
-/// nullptr.
-using FutureFails = std::function<bool(std::uint64_t number, RunWatch* watch)>;
+/// Plays the continuation (future) with this number. watch: may be nullptr.
+using PlayFuture = std::function<RunResult(std::uint64_t number, RunWatch* watch)>;
 
 struct FutureOptions {
-    std::uint64_t runs = 40;                      // futures per branch point
-    std::uint64_t last = 0;                       // the event of the failure
-    const std::vector<Element>* plan = nullptr;   // the recorded plan; nullptr: drawn
-    std::function<bool(const RunResult&)> fails;  // whether a future counts as failed
-    std::function<bool()> stops;                  // returns true to stop early
+    std::uint64_t runs = 40;                     // futures per branch point
+    std::uint64_t last = 0;                      // the event of the failure
+    const std::vector<Element>* plan = nullptr;  // the recorded plan; nullptr: drawn
+    std::function<bool()> stops;                 // returns true to stop early
     /// Plays the `point.runs` futures of a point, sets `point.failed`, and subtracts futures
-    /// without a verdict from `point.runs`. If empty, the futures run sequentially in this process.
-    std::function<void(reports::FuturesAfter& point, const FutureFails& fails)> count;
+    /// without a verdict from `point.runs`.
+    std::function<void(reports::FuturesAfter& point, const PlayFuture& play)> count;
 };
 
 /// Branches the run at several events, and measures how often it fails from each. A branch redraws

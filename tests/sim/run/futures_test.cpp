@@ -23,9 +23,11 @@ TEST_CASE("futures: they repeat the run up to their event, with the faults that 
         options.runs = 1;
         std::size_t const middle = (run.checkpoints.size() - 1) / 2;
         options.last = Trace::checkpoint_every * (middle + 1);
-        options.fails = [&](const RunResult& future) {
-            return future.checkpoints.size() > middle &&
-                   future.checkpoints[middle] == run.checkpoints[middle];
+        options.count = [&](reports::FuturesAfter& point, const PlayFuture& play) {
+            RunResult const future = play(0, nullptr);
+            bool const shares_past = future.checkpoints.size() > middle &&
+                                     future.checkpoints[middle] == run.checkpoints[middle];
+            point.failed = shares_past ? 1U : 0U;
         };
 
         reports::FutureCurve const curve = draw_futures(swarm, seed, options);
@@ -47,7 +49,7 @@ TEST_CASE("futures: the curve goes on until all fail, and narrows down a rise", 
     std::size_t asked = 0;
     FutureOptions options;
     options.last = run.events / 2;
-    options.count = [&](reports::FuturesAfter& point, const FutureFails& /*fails*/) {
+    options.count = [&](reports::FuturesAfter& point, const PlayFuture& /*play*/) {
         point.failed = shares[std::min(asked++, shares.size() - 1)];
     };
 
