@@ -254,19 +254,21 @@ ExitCode preview(const LoadedScenario& loaded, std::uint64_t count, bool json, R
         return *request;
     };
     Preview counts{loaded.scenario};
-    std::string first_failure;
-    runner.in_order(loaded.scenario.name, count, request_at,
-                    [&](std::uint64_t place, SeedOutcome& outcome) {
-                        require_result(request_at(place), outcome);
-                        counts.add(outcome);
-                        if (first_failure.empty() && outcome.result.verdict == "fail" &&
-                            !outcome.result.expected) {
-                            first_failure = outcome.text;
-                        }
-                        return true;
-                    });
+    std::optional<SeedOutcome> first_failure;
+    runner.in_order(
+        loaded.scenario.name, count, request_at, [&](std::uint64_t place, SeedOutcome& outcome) {
+            require_result(request_at(place), outcome);
+            counts.add(outcome);
+            if (!first_failure && outcome.result.verdict == "fail" && !outcome.result.expected) {
+                first_failure = outcome;
+            }
+            return true;
+        });
     bool const is_sound = counts.print(json);
-    say(first_failure);
+    if (first_failure && !json) {
+        request->seed = first_failure->result.seed;
+        say(runner.report(*request, *first_failure, "").text);
+    }
     return is_sound ? ExitCode::ok : ExitCode::inconclusive;
 }
 
