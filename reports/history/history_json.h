@@ -43,15 +43,11 @@ struct ReadError {
                                                              std::string_view file);
 /// Like the above, but accepts a truncated file, such as a killed recorder leaves, and returns the
 /// ops that it has. `cut` receives a description of the truncation, or is empty if there is none.
-/// Also applies tie_loose_sends().
+/// Also applies tie_loose_sends(). With `equal`, it accepts repeated payloads, renames them with
+/// tell_apart(), and counts them there.
 [[nodiscard]] std::expected<History, ReadError> read_history(TextInput& in, std::string_view file,
-                                                             std::string& cut);
-
-/// Like the above, but also accepts repeated payloads, and renames them with tell_apart().
-[[nodiscard]] std::expected<History, ReadError> read_any_history(TextInput& in,
-                                                                 std::string_view file,
-                                                                 EqualPayloads& equal,
-                                                                 std::string& cut);
+                                                             std::string& cut,
+                                                             EqualPayloads* equal = nullptr);
 
 /// Writes a history: read_history(write_history(h)) has the same ops, and equal histories give
 /// equal bytes, whatever ids their names have.

@@ -156,7 +156,7 @@ void HistoryReader::read_op(Object json) {
     if (!process.is_string() && !as_integer(process)) {
         refuse("'process' must be an integer or a string");
     }
-    type_ = parse_type(required(json, "type"));
+    type_ = one_of<OpType>(required(json, "type"), "type");
     std::string_view const f = text(required(json, "f"), "f");
     time_ = optional_integer(json, "time");
     if (auto const pos = given(json, "pos")) {
@@ -171,26 +171,13 @@ void HistoryReader::read_op(Object json) {
         read_sim_op(json, f);
     } else if (process_ == Names::drain) {
         read_drain(json, f);
+    } else if (f == "send") {
+        read_send(json);
+    } else if (f == "poll") {
+        read_poll(json);
     } else {
-        read_client_op(json, f);
+        read_group_op(json, f);
     }
-}
-
-OpType HistoryReader::parse_type(Json json) {
-    std::string_view const word = text(json, "type");
-    if (word == "invoke") {
-        return OpType::invoke;
-    }
-    if (word == "ok") {
-        return OpType::ok;
-    }
-    if (word == "fail") {
-        return OpType::fail;
-    }
-    if (word != "info") {
-        refuse("'type' must be \"invoke\", \"ok\", \"fail\" or \"info\"");
-    }
-    return OpType::info;
 }
 
 ValueId HistoryReader::value(Json json) {
@@ -208,21 +195,6 @@ ValueId HistoryReader::value(Json json) {
         return history_.names.value(word);
     }
     return history_.names.value(negative ? -*number : *number);
-}
-
-void HistoryReader::mark_drained(KeyId key) {
-    drained_.resize(std::max<std::size_t>(drained_.size(), key + 1U), false);
-    drained_[key] = true;
-}
-
-void HistoryReader::read_client_op(Object json, std::string_view f) {
-    if (f == "send") {
-        read_send(json);
-    } else if (f == "poll") {
-        read_poll(json);
-    } else {
-        read_group_op(json, f);
-    }
 }
 
 [[gnu::flatten]] void HistoryReader::read_send(Object json) {
@@ -252,7 +224,7 @@ void HistoryReader::read_client_op(Object json, std::string_view f) {
     fields.attempts = optional_count(json, "attempts");
     fields.max_copies = optional_count(json, "max_copies");
     if (auto const acks = given(json, "acks")) {
-        fields.acks = parse_acks(*acks);
+        fields.acks = one_of<Acks>(*acks, "acks");
     }
     fields.idempotent = optional_choice(json, "idempotent");
     fields.batch = optional_choice(json, "batch");
@@ -261,11 +233,7 @@ void HistoryReader::read_client_op(Object json, std::string_view f) {
     if (fields.batch == Choice::yes && !one_key) {
         refuse("a batch has one key");
     }
-    if (type_ == OpType::invoke) {
-        history_.send_invoke(time_, process_, mops, fields);
-    } else {
-        history_.send_done(time_, process_, type_, mops, fields);
-    }
+    history_.send_done(time_, process_, type_, mops, fields);
     for (const auto& [number, record_key] : record_keys) {
         history_.name_record_key(number, record_key);
     }
@@ -374,7 +342,8 @@ void HistoryReader::read_drain(Object json, std::string_view f) {
     if (is_drained(drained)) {
         refuse("key {} is drained twice", history_.names.key_text(drained));
     }
-    mark_drained(drained);
+    drained_.resize(history_.names.key_count());
+    drained_[drained] = true;
     auto const read = records(required(json, "records"));
     auto const control = offsets(json, "control");
     auto const corrupt = offsets(json, "corrupt");
@@ -403,16 +372,8 @@ std::expected<History, ReadError> read_history(std::istream& in, std::string_vie
 }
 
 std::expected<History, ReadError> read_history(TextInput& in, std::string_view file,
-                                               std::string& cut) {
-    HistoryReader reader{file, HistoryReader::Sends::tied};
-    auto history = reader.read(in);
-    cut = reader.cut();
-    return history;
-}
-
-std::expected<History, ReadError> read_any_history(TextInput& in, std::string_view file,
-                                                   EqualPayloads& equal, std::string& cut) {
-    HistoryReader reader{file, HistoryReader::Sends::tied, &equal};
+                                               std::string& cut, EqualPayloads* equal) {
+    HistoryReader reader{file, HistoryReader::Sends::tied, equal};
     auto history = reader.read(in);
     cut = reader.cut();
     return history;

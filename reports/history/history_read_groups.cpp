@@ -1,6 +1,5 @@
 // Parses the ops of consumer groups: subscriptions, assignments, handling and offsets.
 #include "reports/history/history_reader.h"
-#include "reports/history/op_names.h"
 
 namespace brokersim::reports {
 
@@ -8,20 +7,16 @@ using namespace json_fields;
 
 namespace {
 
-constexpr std::array group_kinds{OpKind::assign,    OpKind::subscribe, OpKind::join,
-                                 OpKind::leave,     OpKind::handle,    OpKind::commit,
-                                 OpKind::committed, OpKind::reset,     OpKind::delete_group};
-
 OpKind parse_kind(std::string_view f) {
-    auto const found = std::ranges::find(group_kinds, f, kind_text);
-    if (found == group_kinds.end()) {
+    OpKind const kind = op_kind_named(f);
+    if (!is_group_kind(kind)) {
         refuse(
             "unknown f \"{}\" of a client, which has send, poll, assign, subscribe, join, leave, "
             "handle, commit, committed, reset and delete_group; only the processes \"sim\" and "
             "\"drain\" have others",
             f);
     }
-    return *found;
+    return kind;
 }
 
 bool parse_to_latest(Json json) {
@@ -91,7 +86,7 @@ std::vector<KeyOffset> HistoryReader::key_offsets(Object json, OpKind kind) {
         bool const may_lack = kind == OpKind::committed;
         std::int64_t const offset = may_lack && entry.is_null() ? -1 : offset_in(entry, "offset");
         if (offset < 0 && !may_lack) {
-            refuse("the offset of {} in a {} must not be negative", partition, kind_text(kind));
+            refuse("the offset of {} in a {} must not be negative", partition, word_for(kind));
         }
         read.push_back({history_.names.key(partition), std::max<std::int64_t>(offset, -1)});
     }

@@ -9,23 +9,12 @@ using namespace json_fields;
 
 namespace {
 
-constexpr std::array<std::string_view, 17> config_keys{"acks",
-                                                       "idempotent",
-                                                       "unknown",
-                                                       "compacted",
-                                                       "retention",
-                                                       "contiguous",
-                                                       "max_in_flight",
-                                                       "realtime",
-                                                       "required_acks",
-                                                       "durable",
-                                                       "durability",
-                                                       "network_dup",
-                                                       "reader_stops_at",
-                                                       "transactional",
-                                                       "as_written",
-                                                       "leaders_recorded",
-                                                       "offsets_retention_ms"};
+constexpr auto config_keys = [] {
+    std::array<std::string_view, 5 + optional_config_keys.size()> keys{
+        "acks", "idempotent", "unknown", "transactional", "as_written"};
+    std::ranges::transform(optional_config_keys, keys.begin() + 5, &ConfigKey::name);
+    return keys;
+}();
 
 /// The config key of which `key` is probably a misspelling; empty if there is none.
 std::string_view nearest_config_key(std::string_view key) {
@@ -58,21 +47,18 @@ void refuse_misspelled(Object json) {
     }
 }
 
-}  // namespace
-
-Acks HistoryReader::parse_acks(Json json) {
-    std::string_view const word = text(json, "acks");
-    if (word == "all") {
-        return Acks::all;
+template <class Value>
+void read_setting(Json json, const ConfigKey& key, Value& value) {
+    if constexpr (std::is_enum_v<Value>) {
+        value = one_of<Value>(json, key.name);
+    } else if constexpr (std::is_same_v<Value, bool>) {
+        value = boolean(json, key.name);
+    } else {
+        value = integer_within(json, key.name, key.low, key.high);
     }
-    if (word == "1") {
-        return Acks::one;
-    }
-    if (word == "0") {
-        return Acks::zero;
-    }
-    refuse("'acks' must be \"all\", \"1\" or \"0\"");
 }
+
+}  // namespace
 
 void HistoryReader::read_header(Object json, std::string_view line) {
     if (auto const format = find(json, "format");
@@ -84,12 +70,9 @@ void HistoryReader::read_header(Object json, std::string_view line) {
     if (auto const ops = find(json, "ops")) {
         ops_promised_ = integer_within(*ops, "ops", 0, number_max);
     }
-    Header& header = history_.header;
-    for (const auto& [name, place] :
-         {std::pair{"name", &header.name}, std::pair{"seed", &header.seed},
-          std::pair{"scenario", &header.scenario}, std::pair{"recorder", &header.recorder}}) {
+    for (const auto& [name, label] : header_labels) {
         if (auto const found = find(json, name)) {
-            *place =
+            history_.header.*label =
                 found->is_string() ? std::string{text(*found, name)} : simdjson::minify(*found);
         }
     }
@@ -101,54 +84,20 @@ void HistoryReader::read_header(Object json, std::string_view line) {
 void HistoryReader::read_config(Object json) {
     refuse_misspelled(json);
     Config& config = history_.config;
-    config.acks = parse_acks(required(json, "acks"));
+    config.acks = one_of<Acks>(required(json, "acks"), "acks");
     config.idempotent = boolean(required(json, "idempotent"), "idempotent");
-    for (const auto& [name, place] :
-         {std::pair{"contiguous", &config.contiguous}, std::pair{"realtime", &config.realtime},
-          std::pair{"retention", &config.retention}, std::pair{"compacted", &config.compacted},
-          std::pair{"leaders_recorded", &config.leaders_recorded},
-          std::pair{"transactional", &transactional_}}) {
-        if (auto const found = find(json, name)) {
-            *place = boolean(*found, name);
+    for (const ConfigKey& key : optional_config_keys) {
+        if (auto const found = find(json, key.name)) {
+            std::visit([&](auto member) { read_setting(*found, key, config.*member); }, key.member);
         }
+    }
+    if (auto const found = find(json, "transactional")) {
+        transactional_ = boolean(*found, "transactional");
     }
     if (auto const found = find(json, "as_written"); found && equal_payloads_ != nullptr) {
         equal_payloads_->as_written = boolean(*found, "as_written");
     }
     read_unknown(json);
-    if (auto const found = find(json, "offsets_retention_ms")) {
-        constexpr std::int64_t century_ms = 3'153'600'000'000;
-        config.offsets_retention_ms = integer_within(*found, "offsets_retention_ms", 0, century_ms);
-    }
-    constexpr std::int64_t bound = 1'000'000'000;
-    struct Number {
-        std::string_view name;
-        std::int64_t* place;
-        std::int64_t low;
-    };
-    for (const Number& number : {Number{"max_in_flight", &config.max_in_flight, 1},
-                                 Number{"required_acks", &config.required_acks, 0},
-                                 Number{"network_dup", &config.network_dup, 0},
-                                 Number{"reader_stops_at", &config.reader_stops_at, 0}}) {
-        if (auto const found = find(json, number.name)) {
-            *number.place = integer_within(*found, number.name, number.low, bound);
-        }
-    }
-    if (auto const found = find(json, "durable")) {
-        std::string_view const word = text(*found, "durable");
-        if (word != "flushed" && word != "leo") {
-            refuse("'durable' must be \"flushed\" or \"leo\"");
-        }
-        config.durable = word == "leo" ? DurableEnd::leo : DurableEnd::flushed;
-    }
-    if (auto const found = find(json, "durability")) {
-        std::string_view const word = text(*found, "durability");
-        auto const at = std::find(durability_words.begin(), durability_words.end(), word);
-        if (at == durability_words.end()) {
-            refuse("'durability' must be \"fsync\", \"write_cache\" or \"none\"");
-        }
-        config.durability = static_cast<DurabilityMode>(at - durability_words.begin());
-    }
 }
 
 void HistoryReader::read_unknown(Object json) {
@@ -163,13 +112,12 @@ void HistoryReader::read_unknown(Object json) {
     unknown = {Choice::no, Choice::no, Choice::no, Choice::no};
     for (Json const item : list(*found, "unknown")) {
         std::string_view const word = text(item, "unknown");
-        if (word != "retries" && word != "rebalances" && word != "control" && word != "commits") {
+        auto const known =
+            std::ranges::find_if(unknown_words, [&](auto& entry) { return entry.first == word; });
+        if (known == unknown_words.end()) {
             refuse("'unknown' lists \"retries\", \"rebalances\", \"control\" or \"commits\"");
         }
-        (word == "retries"      ? unknown.retries
-         : word == "rebalances" ? unknown.rebalances
-         : word == "control"    ? unknown.control
-                                : unknown.commits) = Choice::yes;
+        unknown.*known->second = Choice::yes;
     }
 }
 

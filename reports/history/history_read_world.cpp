@@ -1,6 +1,5 @@
 // Parses the ops that describe the cluster: crashes, leader changes, watermarks and replica logs.
 #include "reports/history/history_reader.h"
-#include "reports/history/op_names.h"
 
 namespace brokersim::reports {
 
@@ -9,36 +8,16 @@ using namespace json_fields;
 namespace {
 
 constexpr std::int64_t node_max = 1'000'000'000;
-constexpr std::array sim_kinds{
-    OpKind::crash,  OpKind::restart, OpKind::leader,  OpKind::partition, OpKind::heal,
-    OpKind::hw,     OpKind::leo,     OpKind::replica, OpKind::end,       OpKind::budget_exceeded,
-    OpKind::deleted};
+
+Disk disk_after(Object json) {
+    auto const found = given(json, "disk");
+    return found ? one_of<Disk>(*found, "disk") : Disk::kept;
+}
 
 }  // namespace
 
 std::uint32_t HistoryReader::node(Object json) const {
     return static_cast<std::uint32_t>(integer_within(required(json, "node"), "node", 0, node_max));
-}
-
-Disk HistoryReader::disk(Object json) {
-    auto const found = given(json, "disk");
-    if (!found) {
-        return Disk::kept;
-    }
-    std::string_view const word = text(*found, "disk");
-    if (word == "kept") {
-        return Disk::kept;
-    }
-    if (word == "lost") {
-        return Disk::lost;
-    }
-    if (word == "wiped") {
-        return Disk::wiped;
-    }
-    if (word != "damaged") {
-        refuse("'disk' must be \"kept\", \"lost\", \"wiped\" or \"damaged\"");
-    }
-    return Disk::damaged;
 }
 
 KeyId HistoryReader::optional_key(Object json) {
@@ -47,68 +26,37 @@ KeyId HistoryReader::optional_key(Object json) {
 }
 
 void HistoryReader::read_sim_op(Object json, std::string_view f) {
-    auto const known = std::ranges::find(sim_kinds, f, kind_text);
-    OpKind const kind = known == sim_kinds.end() ? OpKind::ignored : *known;
-    if (kind != OpKind::ignored && type_ != OpType::info) {
+    OpKind const kind = op_kind_named(f);
+    if (kind < OpKind::crash || kind > OpKind::end) {
+        history_.ignored(time_, f);
+    } else if (type_ != OpType::info) {
         refuse("ops of process \"sim\" have the type \"info\"");
-    }
-    switch (kind) {
-        case OpKind::crash:
-            history_.crash(time_, node(json), disk(json));
-            break;
-        case OpKind::restart:
-            history_.restart(time_, node(json), disk(json));
-            break;
-        case OpKind::leader:
-            history_.leader(time_, optional_key(json), node(json), optional_integer(json, "epoch"));
-            break;
-        case OpKind::partition:
-            history_.partition(time_, nodes(json));
-            break;
-        case OpKind::heal:
-            history_.heal(time_, nodes(json));
-            break;
-        case OpKind::hw:
-            history_.hw(time_, key(required(json, "key")), node(json),
-                        offset_in(required(json, "hw"), "hw"), optional_integer(json, "epoch"));
-            break;
-        case OpKind::leo:
-            history_.leo(time_, key(required(json, "key")), node(json),
-                         offset_in(required(json, "leo"), "leo"),
-                         offset_in(required(json, "flushed"), "flushed"));
-            break;
-        case OpKind::replica:
-            read_replica(json);
-            break;
-        case OpKind::budget_exceeded: {
-            auto const reason = find(json, "reason");
-            history_.budget_exceeded(time_, optional_key(json),
-                                     !reason ? "" : text(*reason, "reason"));
-            break;
-        }
-        case OpKind::deleted:
-            history_.deleted(time_, key(required(json, "key")));
-            break;
-        case OpKind::end:
-            read_end(json);
-            break;
-        case OpKind::ignored:
-            history_.ignored(time_, f);
-            break;
-        case OpKind::send:
-        case OpKind::poll:
-        case OpKind::assign:
-        case OpKind::subscribe:
-        case OpKind::drain:
-        case OpKind::failed_drain:
-        case OpKind::join:
-        case OpKind::leave:
-        case OpKind::handle:
-        case OpKind::commit:
-        case OpKind::committed:
-        case OpKind::reset:
-        case OpKind::delete_group:
-            break;
+    } else if (kind == OpKind::crash) {
+        history_.crash(time_, node(json), disk_after(json));
+    } else if (kind == OpKind::restart) {
+        history_.restart(time_, node(json), disk_after(json));
+    } else if (kind == OpKind::leader) {
+        history_.leader(time_, optional_key(json), node(json), optional_integer(json, "epoch"));
+    } else if (kind == OpKind::partition) {
+        history_.partition(time_, nodes(json));
+    } else if (kind == OpKind::heal) {
+        history_.heal(time_, nodes(json));
+    } else if (kind == OpKind::hw) {
+        history_.hw(time_, key(required(json, "key")), node(json),
+                    offset_in(required(json, "hw"), "hw"), optional_integer(json, "epoch"));
+    } else if (kind == OpKind::leo) {
+        history_.leo(time_, key(required(json, "key")), node(json),
+                     offset_in(required(json, "leo"), "leo"),
+                     offset_in(required(json, "flushed"), "flushed"));
+    } else if (kind == OpKind::replica) {
+        read_replica(json);
+    } else if (kind == OpKind::budget_exceeded) {
+        auto const reason = find(json, "reason");
+        history_.budget_exceeded(time_, optional_key(json), !reason ? "" : text(*reason, "reason"));
+    } else if (kind == OpKind::deleted) {
+        history_.deleted(time_, key(required(json, "key")));
+    } else {
+        read_end(json);
     }
 }
 

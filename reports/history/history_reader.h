@@ -46,16 +46,12 @@ private:
     void read_config(Object json);
     void read_unknown(Object json);
     void read_op(Object json);
-    static Acks parse_acks(Json json);
-    static OpType parse_type(Json json);
     ValueId value(Json json);
     KeyId key(Json json) { return history_.names.key(json_fields::text(json, "key")); }
 
     [[nodiscard]] bool is_drained(KeyId key) const {
         return key < drained_.size() && drained_[key];
     }
-    void mark_drained(KeyId key);
-    void read_client_op(Object json, std::string_view f);
     void read_send(Object json);
     static std::uint32_t optional_count(Object json, std::string_view name);
     std::vector<Record> records(Json json);
@@ -78,7 +74,6 @@ private:
     std::vector<KeyOffset> key_offsets(Object json, OpKind kind);
     void read_drain(Object json, std::string_view f);
     std::uint32_t node(Object json) const;
-    static Disk disk(Object json);
     KeyId optional_key(Object json);
     void read_sim_op(Object json, std::string_view f);
 

@@ -8,37 +8,11 @@
 
 #include <iterator>
 #include <ostream>
+#include <ranges>
 
 namespace brokersim::reports {
 
 namespace {
-
-std::string_view acks_text(Acks acks) {
-    switch (acks) {
-        case Acks::zero:
-            return "0";
-        case Acks::one:
-            return "1";
-        case Acks::all:
-        case Acks::unset:
-            break;
-    }
-    return "all";
-}
-
-std::string_view disk_text(Disk disk) {
-    switch (disk) {
-        case Disk::kept:
-            return "kept";
-        case Disk::lost:
-            return "lost";
-        case Disk::wiped:
-            return "wiped";
-        case Disk::damaged:
-            break;
-    }
-    return "damaged";
-}
 
 class Writer {
 public:
@@ -47,33 +21,17 @@ public:
     /// The header line.
     std::string header() {
         line_.clear();
-        append(R"({{"format":"brokersim-history/1","config":{{"acks":"{}","idempotent":{})",
-               acks_text(history_.config.acks), history_.config.idempotent);
         const Config& config = history_.config;
-        Config const usual;
-        not_usual("max_in_flight", config.max_in_flight, usual.max_in_flight);
-        not_usual("contiguous", config.contiguous, usual.contiguous);
-        not_usual("realtime", config.realtime, usual.realtime);
-        not_usual("required_acks", config.required_acks, usual.required_acks);
-        line_ += config.durable == DurableEnd::leo ? R"(,"durable":"leo")" : "";
-        if (config.durability != usual.durability) {
-            append(R"(,"durability":"{}")",
-                   durability_words[static_cast<std::size_t>(config.durability)]);
+        append(R"({{"format":"brokersim-history/1","config":{{"acks":"{}","idempotent":{})",
+               word_for(config.acks == Acks::unset ? Acks::all : config.acks), config.idempotent);
+        for (const ConfigKey& key : optional_config_keys) {
+            std::visit([&](auto member) { setting(key.name, member); }, key.member);
         }
-        not_usual("network_dup", config.network_dup, usual.network_dup);
-        not_usual("retention", config.retention, usual.retention);
-        not_usual("reader_stops_at", config.reader_stops_at, usual.reader_stops_at);
-        not_usual("compacted", config.compacted, usual.compacted);
-        not_usual("leaders_recorded", config.leaders_recorded, usual.leaders_recorded);
-        not_usual("offsets_retention_ms", config.offsets_retention_ms, usual.offsets_retention_ms);
         unknown(config.unknown);
         append(R"(}},"ops":{})", history_.ops().size());
-        for (const auto& [name, text] :
-             {std::pair{"name", &history_.header.name}, std::pair{"seed", &history_.header.seed},
-              std::pair{"scenario", &history_.header.scenario},
-              std::pair{"recorder", &history_.header.recorder}}) {
-            if (!text->empty()) {
-                append(R"(,"{}":{})", name, json_quoted(*text));
+        for (const auto& [name, label] : header_labels) {
+            if (const std::string& text = history_.header.*label; !text.empty()) {
+                append(R"(,"{}":{})", name, json_quoted(text));
             }
         }
         return line_ += "}\n";
@@ -88,11 +46,11 @@ public:
         } else {
             line_ += json_quoted(history_.names.process_text(op.process));
         }
-        append(R"(,"type":"{}","f":)", type_text(op.type));
+        append(R"(,"type":"{}","f":)", word_for(op.type));
         if (op.kind == OpKind::ignored) {
             line_ += json_quoted(history_.names.free_text(history_.fact_of(op).text));
         } else {
-            append(R"("{}")", kind_text(op.kind));
+            append(R"("{}")", word_for(op.kind));
         }
         body(op);
         number("time", op.time);
@@ -100,14 +58,23 @@ public:
     }
 
 private:
+    using Part = History::StoredPart;
+
     template <class... Args>
     void append(fmt::format_string<Args...> format, Args&&... args) {
         broker::append_text(line_, format, std::forward<Args>(args)...);
     }
 
-    template <class T>
-    void not_usual(const char* name, T value, T usual) {
-        if (value != usual) {
+    /// Writes a key of the config, unless it has its default.
+    template <class Value>
+    void setting(std::string_view name, Value Config::* member) {
+        Value const value = history_.config.*member;
+        if (value == Config{}.*member) {
+            return;
+        }
+        if constexpr (std::is_enum_v<Value>) {
+            append(R"(,"{}":"{}")", name, word_for(value));
+        } else {
             append(R"(,"{}":{})", name, value);
         }
     }
@@ -119,16 +86,10 @@ private:
             unknown.commits != Choice::yes) {
             return;
         }
-        std::vector<std::string_view> words;
-        for (const auto& [word, choice] :
-             {std::pair{"retries", unknown.retries}, std::pair{"rebalances", unknown.rebalances},
-              std::pair{"control", unknown.control}, std::pair{"commits", unknown.commits}}) {
-            if (choice == Choice::yes) {
-                words.emplace_back(word);
-            }
-        }
+        auto const is_unknown = [&](auto& word) { return unknown.*word.second == Choice::yes; };
         line_ += R"(,"unknown":)";
-        joined(words, [&](std::string_view word) { line_ += json_quoted(word); });
+        joined(unknown_words | std::views::filter(is_unknown),
+               [&](auto& word) { line_ += json_quoted(word.first); });
     }
 
     void number(const char* name, std::int64_t value) {
@@ -154,15 +115,26 @@ private:
     }
 
     template <class List, class Each>
-    void joined(const List& list, Each each) {
-        line_ += '[';
+    void joined(List&& list, Each each, std::string_view brackets = "[]") {
+        line_ += brackets.front();
         bool first = true;
         for (const auto& element : list) {
             line_ += first ? "" : ",";
             first = false;
             each(element);
         }
-        line_ += ']';
+        line_ += brackets.back();
+    }
+
+    /// Writes an object with one member for each element, which has a `key`.
+    template <class List, class Each>
+    void keyed(const char* name, List&& list, Each each) {
+        append(R"(,"{}":)", name);
+        auto const member = [&](const auto& element) {
+            append("{}:", json_quoted(history_.names.key_text(element.key)));
+            each(element);
+        };
+        joined(list, member, "{}");
     }
 
     void records(History::Range range) {
@@ -185,63 +157,19 @@ private:
     }
 
     void body(const History::Op& op) {
-        switch (op.kind) {
-            case OpKind::send:
-                send(op);
-                break;
-            case OpKind::poll:
-                poll(op);
-                break;
-            case OpKind::assign:
-            case OpKind::subscribe:
-                membership(op);
-                line_ += R"(,"keys":)";
-                joined(history_.listed(op),
-                       [&](KeyId id) { line_ += json_quoted(history_.names.key_text(id)); });
-                line_ += op.seek ? R"(,"seek":true)" : "";
-                break;
-            case OpKind::join:
-            case OpKind::leave:
-            case OpKind::delete_group:
-                membership(op);
-                break;
-            case OpKind::handle:
-                membership(op);
-                handled(op);
-                break;
-            case OpKind::commit:
-            case OpKind::committed:
-            case OpKind::reset:
-                membership(op);
-                group_offsets(op);
-                break;
-            case OpKind::drain:
-                drain(op);
-                break;
-            case OpKind::failed_drain:
-                append(R"(,"key":{},"error":{})", json_quoted(history_.names.key_text(op.key)),
-                       json_quoted(history_.names.free_text(history_.fact_of(op).text)));
-                break;
-            case OpKind::crash:
-            case OpKind::restart:
-                append(R"(,"node":{},"disk":"{}")", history_.fact_of(op).node, disk_text(op.disk));
-                break;
-            case OpKind::partition:
-            case OpKind::heal:
-                line_ += R"(,"nodes":)";
-                joined(history_.listed(op), [&](std::uint32_t node) { append("{}", node); });
-                break;
-            case OpKind::leader:
-            case OpKind::hw:
-            case OpKind::leo:
-            case OpKind::replica:
-            case OpKind::budget_exceeded:
-            case OpKind::deleted:
-            case OpKind::end:
-                fact(op);
-                break;
-            case OpKind::ignored:
-                break;
+        if (op.kind == OpKind::send) {
+            send(op);
+        } else if (op.kind == OpKind::poll) {
+            poll(op);
+        } else if (op.kind == OpKind::drain) {
+            drain(op);
+        } else if (is_group_kind(op.kind)) {
+            group_op(op);
+        } else if (op.kind == OpKind::partition || op.kind == OpKind::heal) {
+            line_ += R"(,"nodes":)";
+            joined(history_.listed(op), [&](std::uint32_t node) { append("{}", node); });
+        } else if (op.kind != OpKind::ignored) {
+            fact(op);
         }
     }
 
@@ -253,10 +181,7 @@ private:
                    json_quoted(history_.names.key_text(mop.key)));
             value(mop.value);
             number("offset", mop.offset);
-            if (TextId const name = history_.record_key(op, place++);
-                name != History::no_record_key) {
-                append(R"(,"record_key":{})", json_quoted(history_.names.free_text(name)));
-            }
+            named_text("record_key", history_.record_key(op, place++));
             line_ += '}';
         });
         SendFields const fields = history_.send_fields(op);
@@ -265,7 +190,7 @@ private:
         number("epoch", fields.epoch);
         number("seq", fields.sequence);
         if (fields.acks != Acks::unset) {
-            append(R"(,"acks":"{}")", acks_text(fields.acks));
+            append(R"(,"acks":"{}")", word_for(fields.acks));
         }
         choice("idempotent", fields.idempotent);
         number("max_copies", fields.max_copies == 0 ? absent : fields.max_copies);
@@ -279,69 +204,39 @@ private:
     }
 
     void poll(const History::Op& op) {
-        line_ += R"(,"mops":[)";
-        auto const parts = history_.parts(op);
-        for (std::size_t first = 0; first < parts.size();) {
-            std::size_t last = first;
-            while (last < parts.size() && parts[last].mop == parts[first].mop) {
-                ++last;
-            }
-            line_ += first == 0 ? "" : ",";
-            mop(parts.subspan(first, last - first));
-            first = last;
-        }
-        line_ += ']';
+        auto const same_mop = [](const Part& one, const Part& next) { return one.mop == next.mop; };
+        line_ += R"(,"mops":)";
+        joined(history_.parts(op) | std::views::chunk_by(same_mop),
+               [&](std::span<const Part> parts) { mop(parts); });
     }
 
-    void mop(std::span<const History::StoredPart> parts) {
-        line_ += R"({"f":"poll","records":)";
-        bool first = true;
-        bool null = true;
-        for (const History::StoredPart& part : parts) {
-            null = null && !part.has_records;
-            if (part.key != no_key && part.has_records) {
-                append("{}{}:", first ? "{" : ",", json_quoted(history_.names.key_text(part.key)));
-                first = false;
-                records(part.records);
+    void mop(std::span<const Part> parts) {
+        line_ += R"({"f":"poll")";
+        if (std::ranges::any_of(parts, &Part::has_records)) {
+            records_by_key(parts);
+        } else {
+            line_ += R"(,"records":null)";
+        }
+        for (auto const& [name, field] :
+             {std::pair{"hw", &Part::hw}, {"from", &Part::from}, {"epoch", &Part::epoch}}) {
+            auto const is_given = [&](const Part& part) { return part.*field != absent; };
+            if (auto given = parts | std::views::filter(is_given)) {
+                keyed(name, given, [&](const Part& part) { append("{}", part.*field); });
             }
         }
-        line_ += null ? "null" : first ? "{}" : "}";
-        by_key(parts, "hw", &History::StoredPart::hw);
-        by_key(parts, "from", &History::StoredPart::from);
-        by_key(parts, "epoch", &History::StoredPart::epoch);
-        first = true;
-        for (const History::StoredPart& part : parts) {
-            if (part.corrupt.count != 0) {
-                append("{}{}:", first ? R"(,"corrupt":{)" : ",",
-                       json_quoted(history_.names.key_text(part.key)));
-                first = false;
-                offsets(part.corrupt);
-            }
+        auto const is_corrupt = [](const Part& part) { return part.corrupt.count != 0; };
+        if (auto corrupt = parts | std::views::filter(is_corrupt)) {
+            keyed("corrupt", corrupt, [&](const Part& part) { offsets(part.corrupt); });
         }
-        line_ += first ? "}" : "}}";
+        line_ += '}';
     }
 
-    void by_key(std::span<const History::StoredPart> parts, const char* name,
-                std::int64_t History::StoredPart::* field) {
-        bool first = true;
-        for (const History::StoredPart& part : parts) {
-            if (part.*field != absent) {
-                if (first) {
-                    append(R"(,"{}":{{)", name);
-                }
-                append("{}{}:{}", first ? "" : ",", json_quoted(history_.names.key_text(part.key)),
-                       part.*field);
-                first = false;
-            }
-        }
-        line_ += first ? "" : "}";
-    }
-
-    void membership(const History::Op& op) {
-        History::Membership const stated = history_.membership_of(op);
-        named_text("group", stated.group);
-        number("generation", stated.generation);
-        named_text("member", stated.member);
+    void records_by_key(std::span<const Part> parts) {
+        auto const is_read = [](const Part& part) {
+            return part.key != no_key && part.has_records;
+        };
+        keyed("records", parts | std::views::filter(is_read),
+              [&](const Part& part) { records(part.records); });
     }
 
     void named_text(const char* name, TextId text) {
@@ -350,28 +245,25 @@ private:
         }
     }
 
-    /// Writes an object with one member for each element, which has a `key`.
-    template <class List, class Each>
-    void keyed(const char* name, const List& list, Each each) {
-        append(R"(,"{}":{{)", name);
-        for (const auto& element : list) {
-            append("{}{}:", &element == list.data() ? "" : ",",
-                   json_quoted(history_.names.key_text(element.key)));
-            each(element);
+    void group_op(const History::Op& op) {
+        History::Membership const stated = history_.membership_of(op);
+        named_text("group", stated.group);
+        number("generation", stated.generation);
+        named_text("member", stated.member);
+        if (op.kind == OpKind::assign || op.kind == OpKind::subscribe) {
+            line_ += R"(,"keys":)";
+            joined(history_.listed(op),
+                   [&](KeyId id) { line_ += json_quoted(history_.names.key_text(id)); });
+            line_ += op.seek ? R"(,"seek":true)" : "";
+        } else if (op.kind == OpKind::handle) {
+            records_by_key(history_.parts(op));
+        } else if (op.kind == OpKind::commit || op.kind == OpKind::committed ||
+                   op.kind == OpKind::reset) {
+            keyed("offsets", history_.key_offsets(op),
+                  [&](const KeyOffset& entry) { append("{}", entry.offset); });
         }
-        line_ += '}';
-    }
-
-    void handled(const History::Op& op) {
-        keyed("records", history_.parts(op),
-              [&](const History::StoredPart& part) { records(part.records); });
-    }
-
-    void group_offsets(const History::Op& op) {
-        keyed("offsets", history_.key_offsets(op),
-              [&](const KeyOffset& entry) { append("{}", entry.offset); });
         if (op.kind == OpKind::reset) {
-            append(R"(,"to":"{}")", history_.membership_of(op).to_latest ? "latest" : "earliest");
+            append(R"(,"to":"{}")", stated.to_latest ? "latest" : "earliest");
         }
     }
 
@@ -394,10 +286,7 @@ private:
         bool const is_leo = op.kind == OpKind::leo;
         History::Fact const fact = is_hw || is_leo ? history_.offsets_of(op) : history_.fact_of(op);
         key(op.key);
-        if (op.kind == OpKind::budget_exceeded) {
-            append(R"(,"reason":{})", json_quoted(history_.names.free_text(fact.text)));
-            return;
-        }
+        named_text(op.kind == OpKind::failed_drain ? "error" : "reason", fact.text);
         if (fact.node != History::none) {
             append(R"(,"node":{})", fact.node);
         }
@@ -405,7 +294,9 @@ private:
         number(is_hw ? "hw" : is_leo ? "leo" : "start", fact.first);
         number(is_end ? "end" : is_leo ? "flushed" : "hw", fact.second);
         number(is_end ? "control" : "epoch", fact.epoch);
-        if (op.kind == OpKind::replica) {
+        if (op.kind == OpKind::crash || op.kind == OpKind::restart) {
+            append(R"(,"disk":"{}")", word_for(op.disk));
+        } else if (op.kind == OpKind::replica) {
             line_ += R"(,"entries":)";
             joined(history_.entries(op), [&](const ReplicaEntry& entry) {
                 append("[{},{},", entry.offset, entry.epoch);

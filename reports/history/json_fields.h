@@ -2,7 +2,7 @@
 #pragma once
 
 #include "files/json_text.h"
-#include "reports/history.h"
+#include "reports/history/op_names.h"
 
 #include <fmt/format.h>
 
@@ -147,6 +147,18 @@ template <class Type>
 
 [[nodiscard]] inline bool boolean(Json json, std::string_view name) {
     return as<bool>(json, name, "must be true or false");
+}
+
+/// The value of an enumeration that a string names.
+template <class Enum>
+[[nodiscard]] Enum one_of(Json json, std::string_view name) {
+    const auto& words = words_for<Enum>;
+    auto const found = std::ranges::find(words, text(json, name));
+    if (found == words.end()) {
+        refuse(R"('{}' must be "{}" or "{}")", name,
+               fmt::join(words.begin(), words.end() - 1, R"(", ")"), words.back());
+    }
+    return static_cast<Enum>(found - words.begin());
 }
 
 /// The items of a list that must have exactly N.

@@ -6,47 +6,19 @@ namespace brokersim::reports {
 Evidence evidence_of(const History& history) {
     Evidence seen;
     for (const History::Op& op : history.ops()) {
-        switch (op.kind) {
-            case OpKind::send: {
-                SendFields const fields = history.send_fields(op);
-                seen.attempts |= fields.attempts != 0 || fields.max_copies != 0;
-                break;
+        if (op.kind == OpKind::send) {
+            SendFields const fields = history.send_fields(op);
+            seen.attempts |= fields.attempts != 0 || fields.max_copies != 0;
+        } else if (op.kind == OpKind::poll) {
+            for (const History::StoredPart& part : history.parts(op)) {
+                seen.positions |= part.from != absent;
             }
-            case OpKind::poll:
-                for (const History::StoredPart& part : history.parts(op)) {
-                    seen.positions |= part.from != absent;
-                }
-                break;
-            case OpKind::subscribe:
-                seen.subscribes = true;
-                break;
-            case OpKind::drain:
-                seen.log_content |= history.drain_of(op).control.count != 0;
-                break;
-            case OpKind::hw:
-            case OpKind::leo:
-            case OpKind::replica:
-            case OpKind::end:
-                seen.log_content = true;
-                break;
-            case OpKind::assign:
-            case OpKind::crash:
-            case OpKind::restart:
-            case OpKind::leader:
-            case OpKind::partition:
-            case OpKind::heal:
-            case OpKind::budget_exceeded:
-            case OpKind::deleted:
-            case OpKind::ignored:
-            case OpKind::failed_drain:
-            case OpKind::join:
-            case OpKind::leave:
-            case OpKind::handle:
-            case OpKind::commit:
-            case OpKind::committed:
-            case OpKind::reset:
-            case OpKind::delete_group:
-                break;
+        } else if (op.kind == OpKind::drain) {
+            seen.log_content |= history.drain_of(op).control.count != 0;
+        } else {
+            seen.subscribes |= op.kind == OpKind::subscribe;
+            seen.log_content |= op.kind == OpKind::hw || op.kind == OpKind::leo ||
+                                op.kind == OpKind::replica || op.kind == OpKind::end;
         }
     }
     return seen;

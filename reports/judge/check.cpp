@@ -56,7 +56,7 @@ int check(const std::string& path, TextInput& in, CheckOutput output, std::ostre
     std::string const name = path == "-" ? "stdin" : path;
     EqualPayloads equal;
     std::string cut;
-    auto history = read_any_history(in, name, equal, cut);
+    auto history = read_history(in, name, cut, &equal);
     if (!history) {
         err << history.error().text << '\n';
         return history.error().kind == ReadError::Kind::transactional ? exit_unsupported

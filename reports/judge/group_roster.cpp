@@ -1,8 +1,6 @@
 // Finds the role and the group of every process, then deals the ops to the groups.
 #include "reports/judge/group_roster.h"
 
-#include "reports/history/op_names.h"
-
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -122,7 +120,7 @@ std::optional<Malformed> Roster::assume_groups(const History& history) {
         auto const position = static_cast<std::uint32_t>(lost - ops.begin());
         return Malformed{position, fmt::format("op {} ({}) needs a \"group\": its process names "
                                                "none, and the history has {} groups",
-                                               position, kind_text(lost->kind), groups_.size())};
+                                               position, word_for(lost->kind), groups_.size())};
     }
     if (groups_.empty() && std::ranges::any_of(roles_, &Role::needs_group)) {
         groups_.emplace_back();

@@ -1,6 +1,7 @@
 // Sorts the ops of consumers by group, and pairs their completions with their invocations (J16).
 #pragma once
 
+#include "reports/history/op_names.h"
 #include "reports/history/pairing.h"
 
 #include <optional>
@@ -74,11 +75,5 @@ private:
 
 /// The fields of both lines of a call; those of the completion take precedence.
 [[nodiscard]] History::Membership membership_of(const History& history, const Call& call);
-
-/// Whether GroupOp describes ops of this kind.
-constexpr bool is_group_kind(OpKind kind) {
-    return kind == OpKind::assign || kind == OpKind::subscribe ||
-           (kind >= OpKind::join && kind <= OpKind::delete_group);
-}
 
 }  // namespace brokersim::reports

@@ -225,8 +225,8 @@ private:
         return stamps(groups_)
             .add("lane", [&](Of one) { return json_quoted(client(one).lane()); })
             .add("client", [&](Of one) { return step(one).client; })
-            .add("kind", [&](Of one) { return json_quoted(kind_text(step(one).kind)); })
-            .add("outcome", [&](Of one) { return json_quoted(type_text(step(one).type)); })
+            .add("kind", [&](Of one) { return json_quoted(word_for(step(one).kind)); })
+            .add("outcome", [&](Of one) { return json_quoted(word_for(step(one).type)); })
             .add("generation", [&](Of one) { return step(one).generation; })
             .add("partitions",
                  [&](Of one) {
