@@ -300,7 +300,9 @@ public:
 
     /// Recording. time: virtual ns or `absent`. Every op takes the next position.
     void send_invoke(std::int64_t time, ProcessId process, std::span<const SendMop> mops,
-                     const SendFields& fields = {});
+                     const SendFields& fields = {}) {
+        send_done(time, process, OpType::invoke, mops, fields);
+    }
     /// type: ok (took place), fail (definitely did not), info (unknown).
     void send_done(std::int64_t time, ProcessId process, OpType type, std::span<const SendMop> mops,
                    const SendFields& fields = {});
@@ -398,6 +400,22 @@ public:
         return std::span{offsets_}.subspan(range.first, range.count);
     }
 
+    /// Calls visit(op, key, range of records) for every drain, and for every key of a poll.
+    template <class Visit>
+    void each_read(Visit visit) const {
+        for (const Op& op : ops_) {
+            if (op.kind == OpKind::drain) {
+                visit(op, op.key, drain_of(op).records);
+            } else if (op.kind == OpKind::poll) {
+                for (const StoredPart& part : parts(op)) {
+                    if (part.key != no_key) {
+                        visit(op, part.key, part.records);
+                    }
+                }
+            }
+        }
+    }
+
     /// Sets the Kafka record key, which compaction uses, for message number `mop` of the latest op,
     /// which must be a send.
     void name_record_key(std::uint32_t mop, std::string_view record_key);
@@ -445,15 +463,11 @@ private:
         return fact;
     }
 
-    Op& append(OpKind kind, OpType type, std::int64_t time, ProcessId process);
-    void append_send(OpType type, std::int64_t time, ProcessId process,
-                     std::span<const SendMop> mops, const SendFields& fields);
+    Op& append(OpKind kind, OpType type, std::int64_t time, ProcessId process,
+               Range range = {0, 0});
     /// Stores the fields of a send, and returns the index to put into Op::details.
     std::uint32_t store(const Op& send, const SendFields& fields);
-    Op& append_fact(OpKind kind, std::int64_t time, const Fact& fact);
-    Range store(std::span<const Record> records);
-    Range store(std::span<const std::int64_t> offsets);
-    Range store_list(std::span<const std::uint32_t> list);
+    Op& append_fact(OpKind kind, std::int64_t time, const Fact& fact, Range range = {0, 0});
 
     std::vector<Op> ops_;
     std::vector<SendMop> sends_;

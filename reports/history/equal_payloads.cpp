@@ -83,19 +83,13 @@ private:
 
     template <class Visit>
     void each_record(Visit visit) {
-        for (const History::Op& op : history_.ops()) {
-            if (op.kind == OpKind::poll && op.type != OpType::invoke) {
-                for (const History::StoredPart& part : history_.parts(op)) {
-                    for (Record& record : history_.rename_records(part.records)) {
-                        visit(part.key, record);
-                    }
-                }
-            } else if (op.kind == OpKind::drain) {
-                for (Record& record : history_.rename_records(history_.drain_of(op).records)) {
-                    visit(op.key, record);
+        history_.each_read([&](const History::Op& op, KeyId key, History::Range records) {
+            if (op.type != OpType::invoke) {
+                for (Record& record : history_.rename_records(records)) {
+                    visit(key, record);
                 }
             }
-        }
+        });
     }
 
     /// Groups the sent messages by partition and payload. Skips payloads that were sent only once.
@@ -327,22 +321,16 @@ private:
 struct Seen {
     explicit Seen(const History& history)
         : sent(history.names.value_count()), read(history.names.value_count()) {
-        auto const add = [&](History::Range range) {
+        history.each_read([&](const History::Op&, KeyId, History::Range range) {
             for (const Record& record : history.records(range)) {
                 read[record.value] = true;
             }
-        };
+        });
         for (const History::Op& op : history.ops()) {
             if (op.kind == OpKind::send) {
                 for (const SendMop& mop : history.sends(op)) {
                     sent[mop.value] = true;
                 }
-            } else if (op.kind == OpKind::poll) {
-                for (const History::StoredPart& part : history.parts(op)) {
-                    add(part.records);
-                }
-            } else if (op.kind == OpKind::drain) {
-                add(history.drain_of(op).records);
             }
         }
     }

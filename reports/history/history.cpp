@@ -32,29 +32,19 @@ std::optional<std::int32_t> sequence_ahead(SendFields base, const SendFields& fi
 
 }  // namespace
 
-History::Op& History::append(OpKind kind, OpType type, std::int64_t time, ProcessId process) {
-    return ops_.emplace_back(Op{.time = time, .process = process, .kind = kind, .type = type});
+History::Op& History::append(OpKind kind, OpType type, std::int64_t time, ProcessId process,
+                             Range range) {
+    return ops_.emplace_back(Op{.time = time,
+                                .process = process,
+                                .first = range.first,
+                                .count = range.count,
+                                .kind = kind,
+                                .type = type});
 }
 
-History::Range History::store(std::span<const Record> records) {
-    return append_range(records_, records);
-}
-
-History::Range History::store(std::span<const std::int64_t> offsets) {
-    return append_range(offsets_, offsets);
-}
-
-History::Range History::store_list(std::span<const std::uint32_t> list) {
-    return append_range(lists_, list);
-}
-
-[[gnu::flatten]] void History::append_send(OpType type, std::int64_t time, ProcessId process,
-                                           std::span<const SendMop> mops,
-                                           const SendFields& fields) {
-    Op& op = append(OpKind::send, type, time, process);
-    Range const range = append_range(sends_, mops);
-    op.first = range.first;
-    op.count = range.count;
+[[gnu::flatten]] void History::send_done(std::int64_t time, ProcessId process, OpType type,
+                                         std::span<const SendMop> mops, const SendFields& fields) {
+    Op& op = append(OpKind::send, type, time, process, append_range(sends_, mops));
     if (fields != SendFields{}) {
         op.details = store(op, fields);
     }
@@ -82,16 +72,6 @@ std::uint32_t History::store(const Op& send, const SendFields& fields) {
     return latest;
 }
 
-void History::send_invoke(std::int64_t time, ProcessId process, std::span<const SendMop> mops,
-                          const SendFields& fields) {
-    append_send(OpType::invoke, time, process, mops, fields);
-}
-
-void History::send_done(std::int64_t time, ProcessId process, OpType type,
-                        std::span<const SendMop> mops, const SendFields& fields) {
-    append_send(type, time, process, mops, fields);
-}
-
 void History::begin_poll(std::int64_t time, ProcessId process, OpType type) {
     append(OpKind::poll, type, time, process).first = static_cast<std::uint32_t>(parts_.size());
 }
@@ -102,8 +82,8 @@ void History::begin_poll(std::int64_t time, ProcessId process, OpType type) {
                       .epoch = part.epoch,
                       .key = part.key,
                       .mop = part.mop,
-                      .records = store(part.records),
-                      .corrupt = store(part.corrupt),
+                      .records = append_range(records_, part.records),
+                      .corrupt = append_range(offsets_, part.corrupt),
                       .has_records = has_records});
     ++ops_.back().count;
 }
@@ -129,22 +109,16 @@ void History::poll_done(std::int64_t time, ProcessId process, OpType type,
 
 void History::assign(std::int64_t time, ProcessId process, OpType type, std::span<const KeyId> keys,
                      Choice seek, OpKind kind) {
-    Range const range = store_list(keys);
-    Op& op = append(kind, type, time, process);
-    op.first = range.first;
-    op.count = range.count;
-    op.seek = seek == Choice::yes;
+    append(kind, type, time, process, append_range(lists_, keys)).seek = seek == Choice::yes;
 }
 
 void History::group_op(std::int64_t time, ProcessId process, const GroupOp& op) {
     bool const lists_keys = op.kind == OpKind::assign || op.kind == OpKind::subscribe;
     Range const range = op.kind == OpKind::handle
                             ? Range{static_cast<std::uint32_t>(parts_.size()), 0}
-                        : lists_keys ? store_list(op.keys)
+                        : lists_keys ? append_range(lists_, op.keys)
                                      : append_range(key_offsets_, op.offsets);
-    Op& stored = append(op.kind, op.type, time, process);
-    stored.first = range.first;
-    stored.count = range.count;
+    Op& stored = append(op.kind, op.type, time, process, range);
     stored.seek = op.seek;
     Membership const membership{op.generation, op.group, op.member, op.to_latest};
     if (membership != Membership{}) {
@@ -167,14 +141,14 @@ void History::drain(std::int64_t time, const Drain& drain) {
     drains_.push_back({.start = std::min(drain.start, drain.hw),
                        .hw = drain.hw,
                        .epoch = drain.epoch,
-                       .records = store(drain.records),
-                       .control = store(drain.control),
-                       .corrupt = store(drain.corrupt),
+                       .records = append_range(records_, drain.records),
+                       .control = append_range(offsets_, drain.control),
+                       .corrupt = append_range(offsets_, drain.corrupt),
                        .source = drain.source});
 }
 
-History::Op& History::append_fact(OpKind kind, std::int64_t time, const Fact& fact) {
-    Op& op = append(kind, OpType::info, time, Names::sim);
+History::Op& History::append_fact(OpKind kind, std::int64_t time, const Fact& fact, Range range) {
+    Op& op = append(kind, OpType::info, time, Names::sim, range);
     op.details = static_cast<std::uint32_t>(facts_.size());
     facts_.push_back(fact);
     return op;
@@ -200,15 +174,11 @@ void History::leader(std::int64_t time, KeyId key, std::uint32_t node, std::int6
 }
 
 void History::partition(std::int64_t time, std::span<const std::uint32_t> nodes) {
-    Range const range = store_list(nodes);
-    Op& op = append(OpKind::partition, OpType::info, time, Names::sim);
-    op.first = range.first;
-    op.count = range.count;
+    append(OpKind::partition, OpType::info, time, Names::sim, append_range(lists_, nodes));
 }
 
 void History::heal(std::int64_t time, std::span<const std::uint32_t> nodes) {
-    partition(time, nodes);
-    ops_.back().kind = OpKind::heal;
+    append(OpKind::heal, OpType::info, time, Names::sim, append_range(lists_, nodes));
 }
 
 void History::hw(std::int64_t time, KeyId key, std::uint32_t node, std::int64_t hw,
@@ -241,12 +211,9 @@ void History::append_to(Series& series, OpKind kind, std::int64_t time, KeyId ke
 }
 
 void History::replica(std::int64_t time, const Replica& replica) {
-    Range const range = append_range(entries_, replica.entries);
-    Op& op = append_fact(OpKind::replica, time,
-                         {.first = replica.start, .second = replica.hw, .node = replica.node});
-    op.key = replica.key;
-    op.first = range.first;
-    op.count = range.count;
+    Fact const bounds{.first = replica.start, .second = replica.hw, .node = replica.node};
+    append_fact(OpKind::replica, time, bounds, append_range(entries_, replica.entries)).key =
+        replica.key;
 }
 
 void History::deleted(std::int64_t time, KeyId key) {

@@ -173,14 +173,11 @@ public:
             if (op.kind == OpKind::send && partner <= position) {
                 sends_.push_back({history.rename_sends(history.ops()[partner]),
                                   history.rename_sends(op), position, op.type});
-            } else if (op.kind == OpKind::poll) {
-                for (const History::StoredPart& part : history.parts(op)) {
-                    note_records(part.key, part.records);
-                }
-            } else if (op.kind == OpKind::drain) {
-                note_records(op.key, history.drain_of(op).records);
             }
         }
+        history.each_read([&](const History::Op&, KeyId key, History::Range records) {
+            note_records(key, records);
+        });
     }
 
     std::optional<Malformed> run() {
