@@ -41,7 +41,7 @@
 //   J13 The position of a consumer in a key is the last offset that it received. An assign or
 //       subscribe without that key, or with a seek, clears it, as do a reset and a leave.
 //       If rebalances are unknown, a rebalance may have rewound the consumer before any poll; see
-//       Memberships in judge_order.cpp.
+//       may_move() in judge_order.cpp.
 //   J14 removed: a message of a compacted log that the drain lacks, below H, and that a later
 //       record may have replaced: one with the same `record_key`, or any record if record keys are
 //       not recorded. That record must be in the drain, be a deletion (a tombstone), or come from a
@@ -119,7 +119,7 @@
 // client read its offset: INCONCLUSIVE), VACUOUS (nothing acknowledged, nothing read:
 // INCONCLUSIVE). Notes for findings that unrecorded events may explain: REMOVED (J14),
 // REWIND_ALLOWED (J13), GAP_ALLOWED (offsets that may hold control entries), RECEIVED_AGAIN (only
-// when comparing lists of sent and received messages: reports/import/verdict.h). Notes for records
+// when comparing lists of sent and received messages: reports/import/). Notes for records
 // that a group never handled (J18): COMMITTED_UNHANDLED, SKIPPED_BY_RESET, SKIPPED_BY_ADMIN,
 // SKIPPED_BY_SEEK, EXPIRED_UNHANDLED, NOT_REACHED; for those that it handled again:
 // REPEATED_UNCOMMITTED, REPEATED_BY_ZOMBIE, REPEATED_BY_RESET, REPEATED_BY_REWIND. SUBSCRIBER_GAP:

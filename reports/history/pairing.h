@@ -55,6 +55,8 @@ struct Message {
     /// Head of the linked list, in Tables::sightings, of the offsets at which the message was seen.
     std::uint32_t sightings = none;
     std::uint16_t flags = 0;  // message_flag bits (judge_tables.h)
+
+    [[nodiscard]] bool has(int any_of_flags) const { return (flags & any_of_flags) != 0; }
 };
 
 /// Sends and messages in the order of their first op.

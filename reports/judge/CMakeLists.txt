@@ -5,7 +5,7 @@ brokersim_library(brokersim_judge brokersim::judge
             record_fates.cpp
             judge.cpp judge_accounting.cpp judge_brackets.cpp judge_compaction.cpp
             judge_counted.cpp judge_messages.cpp judge_nodes.cpp
-            judge_notes.cpp judge_offsets.cpp judge_order.cpp judge_producers.cpp judge_replicas.cpp
+            judge_offsets.cpp judge_order.cpp judge_producers.cpp judge_replicas.cpp
             judge_tables.cpp judge_unknown.cpp matching.cpp packed_findings.cpp trust.cpp
     LINK brokersim::history)
 brokersim_library(brokersim_check brokersim::check

@@ -1,4 +1,4 @@
-// The text of `brokersim check`: a sentence per code, the records read, and the sums.
+// The text of `brokersim check`: the first findings of each code, the records read, and the sums.
 #include "broker_core/base/append_text.h"
 #include "files/escape.h"
 #include "files/installation.h"
@@ -8,127 +8,11 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 #include <iterator>
 
 namespace brokersim::reports {
 
 namespace {
-
-/// The sentence for each code; {name} is replaced by the field of that name, or as
-/// placeholder_text() says.
-constexpr std::array<std::string_view, code_count> sentences{
-    "message {key} {value} was acknowledged (offset {offset}) and is not in the log",
-    "message {key} {value} is at offsets {offsets}, more often than its attempts explain",
-    "message {key} {value} was reported as not written, but was read at offset {offset}",
-    "record {key} {value} at offset {offset} was sent by no client in this history",
-    "record {key} {value} at offset {offset} was sent to {sent_key}",
-    "message {key} {value} was read at offset {offset} before it was sent",
-    "the record of {key} at offset {offset} fails its checksum",
-    "{key} offset {offset} was seen with different contents: {values}",
-    "message {key} {value} was acknowledged at offset {acked} but is at {found}",
-    "message {key} {value} is at offset {offset}, although offset {floor} was known before it was "
-    "sent",
-    "{key}: {first} was sent before {second}, but they are at offsets {offsets}",
-    "{key}: consumer {process} was at offset {from} and then received {to}",
-    "{key}: consumer {process} went from {from} to {to} and skipped {skipped}",
-    "{key}: offsets {first} to {last} are missing",
-    "message {key} {value} was read at offset {offset} and is gone from there",
-    "record {key} {value} was served at offset {offset}, not below the high watermark {hw}",
-    "{key}: the high watermark fell from {from} to {to}",
-    "{key}: broker {node} showed high watermark {hw}, but only {have} brokers held it; {need} are "
-    "needed",
-    "message {key} {value} (offset {offset}) was acknowledged when only {have} brokers held "
-    "it; {need} are needed",
-    "{key} offset {offset} differs between brokers {nodes}",
-    "{key}: broker {node} truncated its durable log from {from} to {to}, below a high watermark it "
-    "had shown",
-    "{key}: a batch is torn: present {present}, missing {missing}",
-    "message {key} {value} (offset {offset}) was sent after its topic was deleted, but was "
-    "acknowledged",
-    "message {key} {value} is at offsets {offsets}, as its attempts explain",
-    "message {key} {value} had an unknown outcome and was stored",
-    "message {key} {value} was lost, which is legal here",
-    "message {key} {value} was acknowledged (offset {offset}) but no client read that offset",
-    "nothing was acknowledged and nothing was read",
-    "message {key} {value} is no longer in the log: compaction may have removed it",
-    "{key}: consumer {process} was at offset {from} and then received {to}, as after a rebalance",
-    "{key}: offsets {first} to {last} have no record",
-    "message {value} was received {times} times: stored more than once, or delivered again",
-    "{key}: group {group} skipped {range}, which no commit or reset explains ({process}, op {op})",
-    "{key}: {process} of group {group} got {position} (op {op}), although the commit of "
-    "{committed} had been acknowledged (op {acknowledged})",
-    "{key}: {process} of group {group} got {position} (op {op}), although the deletion of the "
-    "group had been acknowledged (op {acknowledged})",
-    "{key}: {process} of group {group} got {position} (op {op}), which no client had committed",
-    "{key}: generation {generation} of group {group} has two owners, {other} (op {other_op}) and "
-    "{process} (op {op})",
-    "{key}: {process} committed {offset} in generation {generation} of group {group} (op {op}), "
-    "although generation {newer} had replaced it (op {newer_op})",
-    "{key}: group {group} never handled {range}: a commit came before the handling ({process}, "
-    "op {op})",
-    "{key}: group {group} never handled {range}: {process} began at the latest offset (op {op})",
-    "{key}: group {group} never handled {range}: administrator {process} set a higher offset "
-    "(op {op})",
-    "{key}: group {group} never handled {range}: {process} sought a higher offset (op {op})",
-    "{key}: retention, compaction or a deletion removed {range} before group {group} got there",
-    "{key}: group {group} has yet to handle {range}",
-    "{key}: group {group} repeated {range}: {process} did the work (op {op}), but crashed or lost "
-    "the partition before a commit",
-    "{key}: group {group} repeated {range}: {process} worked on after it had lost the partition "
-    "(op {op})",
-    "{key}: group {group} repeated {range}: {process} began again at the earliest offset (op {op})",
-    "{key}: group {group} repeated {range}: {process} moved the offset back (op {op})",
-    "{key}: no subscriber received {range}, although they read on both sides",
-};
-
-std::string datum_text(const Datum& datum) {
-    switch (datum.kind) {
-        case Datum::Kind::null:
-            return "unknown";
-        case Datum::Kind::number:
-            return std::to_string(datum.number);
-        case Datum::Kind::text:
-            break;
-    }
-    return visible(datum.text);
-}
-
-/// Longer lists are shortened in text; JSON has them in full.
-constexpr std::size_t listed_max = 10;
-
-std::string field_text(const Field& field) {
-    if (!field.is_list) {
-        return datum_text(field.values.front());
-    }
-    std::string text;
-    for (std::size_t i = 0; i < std::min(field.values.size(), listed_max); ++i) {
-        text += (i == 0 ? "" : ", ") + datum_text(field.values[i]);
-    }
-    if (field.values.size() > listed_max) {
-        text += fmt::format(", and {} more", field.values.size() - listed_max);
-    }
-    return text.empty() ? "none" : text;
-}
-
-std::string placeholder_text(const Finding& finding, std::string_view name) {
-    auto const number = [&](std::string_view of) {
-        return finding.field(of)->values.front().number;
-    };
-    if (name == "range") {
-        return number("first") == number("last")
-                   ? fmt::format("offset {}", number("first"))
-                   : fmt::format("offsets {} to {}", number("first"), number("last"));
-    }
-    if (name == "position") {
-        return number("offset") < 0 ? "no offset" : fmt::format("offset {}", number("offset"));
-    }
-    const Field* const field = finding.field(name);
-    if (field != nullptr && name == "group" && field->values.front().kind == Datum::Kind::null) {
-        return "(unnamed)";
-    }
-    return field == nullptr ? "?" : field_text(*field);
-}
 
 constexpr std::size_t examples_max = 10;
 
@@ -189,22 +73,6 @@ void append_bare_ids(std::string& out, const BareIds& bare) {
 }
 
 }  // namespace
-
-std::string in_words(const Finding& finding) {
-    std::string_view rest = sentences[static_cast<std::size_t>(finding.code)];
-    std::string text;
-    while (!rest.empty()) {
-        auto const open = rest.find('{');
-        text += rest.substr(0, open);
-        if (open == std::string_view::npos) {
-            break;
-        }
-        auto const close = rest.find('}', open);
-        text += placeholder_text(finding, rest.substr(open + 1, close - open - 1));
-        rest.remove_prefix(close + 1);
-    }
-    return text;
-}
 
 std::string trust_text(const Judgement& judgement, const Trust& trust) {
     std::string out;

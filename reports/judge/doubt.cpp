@@ -22,8 +22,8 @@ struct Advice {
     std::string_view text;
 };
 
-/// Advice for notes that appear because the recorder lacked some information.
-constexpr std::array explained{
+constexpr std::array all_advice{
+    // Notes that appear because the recorder lacked some information.
     Advice{
         Code::duplicate_allowed,
         "retries     not recorded: a copy may come from a retry, unless it was appended after the "
@@ -38,10 +38,8 @@ constexpr std::array explained{
     Advice{
         Code::subscriber_gap,
         "groups      not recorded: if the subscribers are members of one group, it skipped these "
-        "records; \"group\" in each \"subscribe\" would decide it"}};
-
-/// Advice for anomalies that a missing header setting or a common recorder mistake would explain.
-constexpr std::array anomaly_advice{
+        "records; \"group\" in each \"subscribe\" would decide it"},
+    // Anomalies that a missing header setting or a common recorder mistake would explain.
     Advice{Code::lost_acked,
            "if the topic is compacted, say \"compacted\":true in \"config\" of the header; if old "
            "records were deleted by age or size, \"retention\":true"},
@@ -82,6 +80,10 @@ constexpr std::array anomaly_advice{
 /// Whether the header or the ops already rule out the cause that the advice for `code` suggests.
 bool is_ruled_out(const History& history, Code code) {
     const Config& config = history.config;
+    if (!is_anomaly(code)) {
+        return code == Code::duplicate_allowed &&
+               (config.unknown.retries != Choice::yes || config.idempotent);
+    }
     Evidence const seen = evidence_of(history);
     if (code == Code::lost_acked) {
         return seen.log_content || config.compacted || config.retention;
@@ -204,18 +206,11 @@ std::string similar_names(const Names& names) {
 }
 
 std::string doubt_text(const History& history, const Judgement& judgement) {
-    const Unknown& unknown = history.config.unknown;
     std::string text;
-    for (const Advice& advice : explained) {
-        bool const applies = advice.code != Code::duplicate_allowed ||
-                             (unknown.retries == Choice::yes && !history.config.idempotent);
-        if (applies && judgement.count(advice.code) > 0) {
-            text += std::string{advice.text} + "\n";
-        }
-    }
-    for (const Advice& advice : anomaly_advice) {
-        if (judgement.count(advice.code) > 0 && !is_ruled_out(history, advice.code)) {
-            text += std::string{code_name(advice.code)} + ": " + std::string{advice.text} + "\n";
+    for (const auto& [code, advice] : all_advice) {
+        if (judgement.count(code) > 0 && !is_ruled_out(history, code)) {
+            text += is_anomaly(code) ? fmt::format("{}: {}\n", code_name(code), advice)
+                                     : fmt::format("{}\n", advice);
         }
     }
     return text + caveats(history, judgement);

@@ -1,7 +1,8 @@
-// Names of findings and their JSON form.
+// The name and the sentence of each code, and findings as JSON.
 #include "reports/finding.h"
 
 #include "broker_core/base/append_text.h"
+#include "reports/check.h"
 #include "reports/judge/group_report.h"
 #include "reports/judge/packed_findings.h"
 
@@ -15,55 +16,157 @@ namespace brokersim::reports {
 
 namespace {
 
-constexpr std::array<std::string_view, code_count> code_names{"LOST_ACKED",
-                                                              "DUPLICATE",
-                                                              "ABORTED_READ",
-                                                              "PHANTOM",
-                                                              "WRONG_PARTITION",
-                                                              "READ_BEFORE_SEND",
-                                                              "CORRUPT_RECORD",
-                                                              "INCONSISTENT_OFFSET",
-                                                              "ACK_OFFSET_MISMATCH",
-                                                              "REALTIME_REORDER",
-                                                              "PRODUCER_REORDER",
-                                                              "POLL_NONMONOTONIC",
-                                                              "POLL_SKIP",
-                                                              "OFFSET_GAP",
-                                                              "READ_THEN_LOST",
-                                                              "READ_ABOVE_HW",
-                                                              "HW_REGRESSION",
-                                                              "HW_AHEAD",
-                                                              "ACK_BEFORE_DURABLE",
-                                                              "REPLICA_DIVERGENCE",
-                                                              "COMMITTED_TRUNCATED",
-                                                              "TORN_BATCH",
-                                                              "ACKED_AFTER_DELETION",
-                                                              "DUPLICATE_ALLOWED",
-                                                              "RECOVERED",
-                                                              "LOST_EXCUSED",
-                                                              "UNSEEN",
-                                                              "VACUOUS",
-                                                              "REMOVED",
-                                                              "REWIND_ALLOWED",
-                                                              "GAP_ALLOWED",
-                                                              "RECEIVED_AGAIN",
-                                                              "GROUP_SKIP",
-                                                              "COMMIT_LOST",
-                                                              "DELETION_LOST",
-                                                              "PHANTOM_OFFSET",
-                                                              "TWO_OWNERS",
-                                                              "ZOMBIE_COMMIT",
-                                                              "COMMITTED_UNHANDLED",
-                                                              "SKIPPED_BY_RESET",
-                                                              "SKIPPED_BY_ADMIN",
-                                                              "SKIPPED_BY_SEEK",
-                                                              "EXPIRED_UNHANDLED",
-                                                              "NOT_REACHED",
-                                                              "REPEATED_UNCOMMITTED",
-                                                              "REPEATED_BY_ZOMBIE",
-                                                              "REPEATED_BY_RESET",
-                                                              "REPEATED_BY_REWIND",
-                                                              "SUBSCRIBER_GAP"};
+struct CodeWords {
+    std::string_view name;
+    /// {name} is replaced by the field of that name, or as placeholder_text() says.
+    std::string_view sentence;
+};
+
+/// In the order of Code.
+constexpr auto code_words = std::to_array<CodeWords>({
+    {"LOST_ACKED",
+     "message {key} {value} was acknowledged (offset {offset}) and is not in the log"},
+    {"DUPLICATE",
+     "message {key} {value} is at offsets {offsets}, more often than its attempts explain"},
+    {"ABORTED_READ",
+     "message {key} {value} was reported as not written, but was read at offset {offset}"},
+    {"PHANTOM", "record {key} {value} at offset {offset} was sent by no client in this history"},
+    {"WRONG_PARTITION", "record {key} {value} at offset {offset} was sent to {sent_key}"},
+    {"READ_BEFORE_SEND", "message {key} {value} was read at offset {offset} before it was sent"},
+    {"CORRUPT_RECORD", "the record of {key} at offset {offset} fails its checksum"},
+    {"INCONSISTENT_OFFSET", "{key} offset {offset} was seen with different contents: {values}"},
+    {"ACK_OFFSET_MISMATCH",
+     "message {key} {value} was acknowledged at offset {acked} but is at {found}"},
+    {"REALTIME_REORDER",
+     "message {key} {value} is at offset {offset}, although offset {floor} was known before it was "
+     "sent"},
+    {"PRODUCER_REORDER",
+     "{key}: {first} was sent before {second}, but they are at offsets {offsets}"},
+    {"POLL_NONMONOTONIC", "{key}: consumer {process} was at offset {from} and then received {to}"},
+    {"POLL_SKIP", "{key}: consumer {process} went from {from} to {to} and skipped {skipped}"},
+    {"OFFSET_GAP", "{key}: offsets {first} to {last} are missing"},
+    {"READ_THEN_LOST", "message {key} {value} was read at offset {offset} and is gone from there"},
+    {"READ_ABOVE_HW",
+     "record {key} {value} was served at offset {offset}, not below the high watermark {hw}"},
+    {"HW_REGRESSION", "{key}: the high watermark fell from {from} to {to}"},
+    {"HW_AHEAD",
+     "{key}: broker {node} showed high watermark {hw}, but only {have} brokers held it; {need} are "
+     "needed"},
+    {"ACK_BEFORE_DURABLE",
+     "message {key} {value} (offset {offset}) was acknowledged when only {have} brokers held it; "
+     "{need} are needed"},
+    {"REPLICA_DIVERGENCE", "{key} offset {offset} differs between brokers {nodes}"},
+    {"COMMITTED_TRUNCATED",
+     "{key}: broker {node} truncated its durable log from {from} to {to}, below a high watermark "
+     "it had shown"},
+    {"TORN_BATCH", "{key}: a batch is torn: present {present}, missing {missing}"},
+    {"ACKED_AFTER_DELETION",
+     "message {key} {value} (offset {offset}) was sent after its topic was deleted, but was "
+     "acknowledged"},
+    {"DUPLICATE_ALLOWED", "message {key} {value} is at offsets {offsets}, as its attempts explain"},
+    {"RECOVERED", "message {key} {value} had an unknown outcome and was stored"},
+    {"LOST_EXCUSED", "message {key} {value} was lost, which is legal here"},
+    {"UNSEEN",
+     "message {key} {value} was acknowledged (offset {offset}) but no client read that offset"},
+    {"VACUOUS", "nothing was acknowledged and nothing was read"},
+    {"REMOVED", "message {key} {value} is no longer in the log: compaction may have removed it"},
+    {"REWIND_ALLOWED",
+     "{key}: consumer {process} was at offset {from} and then received {to}, as after a rebalance"},
+    {"GAP_ALLOWED", "{key}: offsets {first} to {last} have no record"},
+    {"RECEIVED_AGAIN",
+     "message {value} was received {times} times: stored more than once, or delivered again"},
+    {"GROUP_SKIP",
+     "{key}: group {group} skipped {range}, which no commit or reset explains ({process}, op "
+     "{op})"},
+    {"COMMIT_LOST",
+     "{key}: {process} of group {group} got {position} (op {op}), although the commit of "
+     "{committed} had been acknowledged (op {acknowledged})"},
+    {"DELETION_LOST",
+     "{key}: {process} of group {group} got {position} (op {op}), although the deletion of the "
+     "group had been acknowledged (op {acknowledged})"},
+    {"PHANTOM_OFFSET",
+     "{key}: {process} of group {group} got {position} (op {op}), which no client had committed"},
+    {"TWO_OWNERS",
+     "{key}: generation {generation} of group {group} has two owners, {other} (op {other_op}) and "
+     "{process} (op {op})"},
+    {"ZOMBIE_COMMIT",
+     "{key}: {process} committed {offset} in generation {generation} of group {group} (op {op}), "
+     "although generation {newer} had replaced it (op {newer_op})"},
+    {"COMMITTED_UNHANDLED",
+     "{key}: group {group} never handled {range}: a commit came before the handling ({process}, op "
+     "{op})"},
+    {"SKIPPED_BY_RESET",
+     "{key}: group {group} never handled {range}: {process} began at the latest offset (op {op})"},
+    {"SKIPPED_BY_ADMIN",
+     "{key}: group {group} never handled {range}: administrator {process} set a higher offset (op "
+     "{op})"},
+    {"SKIPPED_BY_SEEK",
+     "{key}: group {group} never handled {range}: {process} sought a higher offset (op {op})"},
+    {"EXPIRED_UNHANDLED",
+     "{key}: retention, compaction or a deletion removed {range} before group {group} got there"},
+    {"NOT_REACHED", "{key}: group {group} has yet to handle {range}"},
+    {"REPEATED_UNCOMMITTED",
+     "{key}: group {group} repeated {range}: {process} did the work (op {op}), but crashed or lost "
+     "the partition before a commit"},
+    {"REPEATED_BY_ZOMBIE",
+     "{key}: group {group} repeated {range}: {process} worked on after it had lost the partition "
+     "(op {op})"},
+    {"REPEATED_BY_RESET",
+     "{key}: group {group} repeated {range}: {process} began again at the earliest offset (op "
+     "{op})"},
+    {"REPEATED_BY_REWIND",
+     "{key}: group {group} repeated {range}: {process} moved the offset back (op {op})"},
+    {"SUBSCRIBER_GAP", "{key}: no subscriber received {range}, although they read on both sides"},
+});
+static_assert(code_words.size() == code_count);
+
+std::string datum_text(const Datum& datum) {
+    switch (datum.kind) {
+        case Datum::Kind::null:
+            return "unknown";
+        case Datum::Kind::number:
+            return std::to_string(datum.number);
+        case Datum::Kind::text:
+            break;
+    }
+    return visible(datum.text);
+}
+
+/// Longer lists are shortened in text; JSON has them in full.
+constexpr std::size_t listed_max = 10;
+
+std::string field_text(const Field& field) {
+    if (!field.is_list) {
+        return datum_text(field.values.front());
+    }
+    std::string text;
+    for (std::size_t i = 0; i < std::min(field.values.size(), listed_max); ++i) {
+        text += (i == 0 ? "" : ", ") + datum_text(field.values[i]);
+    }
+    if (field.values.size() > listed_max) {
+        text += fmt::format(", and {} more", field.values.size() - listed_max);
+    }
+    return text.empty() ? "none" : text;
+}
+
+std::string placeholder_text(const Finding& finding, std::string_view name) {
+    auto const number = [&](std::string_view of) {
+        return finding.field(of)->values.front().number;
+    };
+    if (name == "range") {
+        return number("first") == number("last")
+                   ? fmt::format("offset {}", number("first"))
+                   : fmt::format("offsets {} to {}", number("first"), number("last"));
+    }
+    if (name == "position") {
+        return number("offset") < 0 ? "no offset" : fmt::format("offset {}", number("offset"));
+    }
+    const Field* const field = finding.field(name);
+    if (field != nullptr && name == "group" && field->values.front().kind == Datum::Kind::null) {
+        return "(unnamed)";
+    }
+    return field == nullptr ? "?" : field_text(*field);
+}
 
 void append_datum(std::string& out, const Datum& datum) {
     switch (datum.kind) {
@@ -144,7 +247,23 @@ const std::array<NamedSum, 25> sum_names{{
 }};
 
 std::string_view code_name(Code code) {
-    return code_names[static_cast<std::size_t>(code)];
+    return code_words[static_cast<std::size_t>(code)].name;
+}
+
+std::string in_words(const Finding& finding) {
+    std::string_view rest = code_words[static_cast<std::size_t>(finding.code)].sentence;
+    std::string text;
+    while (!rest.empty()) {
+        auto const open = rest.find('{');
+        text += rest.substr(0, open);
+        if (open == std::string_view::npos) {
+            break;
+        }
+        auto const close = rest.find('}', open);
+        text += placeholder_text(finding, rest.substr(open + 1, close - open - 1));
+        rest.remove_prefix(close + 1);
+    }
+    return text;
 }
 
 std::string_view verdict_name(Verdict verdict) {

@@ -10,18 +10,10 @@ namespace brokersim::reports {
 
 namespace {
 
-constexpr std::array rules{lost_acked,       duplicate,           aborted_read,
-                           phantom,          wrong_partition,     read_before_send,
-                           corrupt_record,   inconsistent_offset, ack_offset_mismatch,
-                           realtime_reorder, producer_reorder,    poll_nonmonotonic_and_skip,
-                           offset_gap,       read_then_lost,      read_above_hw,
-                           broker_rules,     torn_batch,          acked_after_deletion,
-                           generation_rules};
-// Rules 12 and 13, 17 to 21, and 28 and 29 share a function, and follow_groups() has 24 to 27.
-static_assert(rules.size() == anomaly_count - 10);
-
-constexpr std::array notes{duplicate_allowed, recovered,      lost_excused, unseen,
-                           removed,           rewind_allowed, gap_allowed,  subscriber_gap};
+constexpr std::array rules{
+    message_rules, torn_batch,       disputed_offsets, offset_gap,
+    read_above_hw, realtime_reorder, producer_reorder, poll_nonmonotonic_and_skip,
+    broker_rules,  generation_rules, subscriber_gap};
 
 /// Sorts the findings and sets the verdict. The judgement is packed.
 Judgement conclude(Findings findings, const Sums& sums) {
@@ -82,12 +74,6 @@ Field Findings::values(std::string_view name, const std::vector<ValueId>& values
     return field;
 }
 
-Field Findings::sorted_values(std::string_view name, const std::vector<ValueId>& values) const {
-    Field field = this->values(name, values);
-    std::sort(field.values.begin(), field.values.end());
-    return field;
-}
-
 Field Findings::process(ProcessId process, std::string_view name) const {
     return names_.process_is_number(process) ? number(name, names_.process_number(process))
                                              : text(name, names_.process_text(process));
@@ -112,9 +98,6 @@ std::expected<Judgement, JudgeError> judge_packed(const History& history) {
         rule(tables, findings);
     }
     std::vector<GroupAccount> groups = follow_groups(tables, findings);
-    for (auto const note : notes) {
-        note(tables, findings);
-    }
     if (!findings.has_anomaly()) {
         vacuous(tables, findings);
     }

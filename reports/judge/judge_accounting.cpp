@@ -136,7 +136,8 @@ private:
         ++sums_.unique;
         const Send* send = tables_.send_of(message);
         if (send == nullptr) {
-            ++(was_sent(message.value) ? sums_.misplaced : sums_.phantom);
+            ++(tables_.smallest_sent_key(message.value) == no_key ? sums_.phantom
+                                                                  : sums_.misplaced);
             return;
         }
         switch (send->status) {
@@ -152,14 +153,6 @@ private:
         }
     }
 
-    [[nodiscard]] bool was_sent(ValueId value) const {
-        std::uint32_t message = tables_.pairing.message_of_value[value];
-        while (message != none && tables_.pairing.messages[message].send == none) {
-            message = tables_.pairing.messages[message].next;
-        }
-        return message != none;
-    }
-
     void count_copies(const Message& message, std::int64_t count) {
         bool const foreign = (message.flags & message_flag::foreign) != 0;
         std::int64_t const legal =
@@ -170,9 +163,7 @@ private:
 
     /// Counts an acked message as found, lost, excused, below the log start or unseen.
     void count_acked(const Message& message) {
-        std::uint8_t const there =
-            tables_.key_of(message).drained() ? message_flag::in_drain : message_flag::visible;
-        if ((message.flags & there) != 0) {
+        if (tables_.is_found(message)) {
             ++acked_seen_;
         } else if ((message.flags & message_flag::missing) != 0) {
             ++(Tables::may_be_lost(message) ? sums_.excused : sums_.lost);

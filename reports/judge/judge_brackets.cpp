@@ -1,31 +1,18 @@
 // Acks without an offset whose records no client read: the offsets of the producer's other records
 // show on which side of the log start they were. Without this, every duplicate that was confirmed
 // without an offset would leave a run with retention undecided.
-#include "reports/history/send_fields.h"
-#include "reports/judge/judge_tables.h"
+#include "reports/judge/producer_sequences.h"
 
 #include <algorithm>
-#include <map>
 #include <span>
-#include <tuple>
 
 namespace brokersim::reports {
 
 namespace {
 
-/// A message with the sequence number that its idempotent producer gave it.
-struct Numbered {
-    std::int64_t epoch;
-    std::int64_t sequence;
-    std::uint32_t place;  // index of the message within its send
-    std::uint32_t message;
-
-    friend auto operator<=>(const Numbered&, const Numbered&) = default;
-    [[nodiscard]] bool has_same_sequence(const Numbered& other) const {
-        return std::tie(epoch, sequence, place) ==
-               std::tie(other.epoch, other.sequence, other.place);
-    }
-};
+bool is_same_sequence(const Numbered& one, const Numbered& other) {
+    return one.epoch == other.epoch && one.sequence == other.sequence && one.place == other.place;
+}
 
 /// The messages of one producer that have the same epoch, sequence number and index in their op.
 /// Usually there is one; the order of several is unknown.
@@ -34,9 +21,6 @@ struct SameSequence {
     std::int64_t lowest = absent;  // lowest known offset of any of them
     std::int64_t highest = absent;
 };
-
-/// A key and a producer: its pid, else its process.
-using ProducerKey = std::tuple<KeyId, bool, std::int64_t>;
 
 }  // namespace
 
@@ -58,29 +42,13 @@ void Tables::place_unseen() {
     if (!any) {
         return;
     }
-    std::map<ProducerKey, std::vector<Numbered>> by_producer;
-    for (const Send& send : pairing.sends) {
-        if (!send.idempotent || send.status == Status::failed || send.copies_max != 1) {
-            continue;
-        }
-        SendFields const fields = fields_of_send(history, send.invoked, send.completed);
-        bool const has_pid = fields.pid != absent;
-        std::int64_t const producer = has_pid ? fields.pid : send.process;
-        std::int64_t const epoch = fields.epoch == absent ? 0 : fields.epoch;
-        for (std::uint32_t i = 0; fields.sequence != absent && i < send.message_count; ++i) {
-            std::uint32_t const message = send.first_message + i;
-            KeyId const key = pairing.messages[message].key;
-            if (wanted[key]) {
-                by_producer[{key, has_pid, producer}].push_back(
-                    {epoch, fields.sequence, i, message});
-            }
-        }
-    }
-    for (auto& [name, numbered] : by_producer) {
-        std::sort(numbered.begin(), numbered.end());
+    auto const is_wanted = [&](const Message& message) {
+        return wanted[message.key] && send_of(message)->copies_max == 1;
+    };
+    for (const auto& [name, numbered] : producer_sequences(*this, is_wanted)) {
         std::vector<SameSequence> numbers;
         for (std::size_t i = 0; i < numbered.size(); ++i) {
-            if (i == 0 || !numbered[i].has_same_sequence(numbered[i - 1])) {
+            if (i == 0 || !is_same_sequence(numbered[i], numbered[i - 1])) {
                 numbers.push_back(SameSequence{std::span{numbered}.subspan(i, 0)});
             }
             SameSequence& last = numbers.back();

@@ -66,10 +66,6 @@ public:
 private:
     using RecordKey = std::pair<KeyId, TextId>;
 
-    static bool has(const Message& message, std::uint16_t flag) {
-        return (message.flags & flag) != 0;
-    }
-
     static void remove(Message& message) {
         message.flags &= static_cast<std::uint16_t>(~message_flag::missing);
         message.flags |= message_flag::removed;
@@ -141,15 +137,15 @@ private:
                 invoked = none;
             }
         }
-        if (has(message, message_flag::void_ack) && has(message, message_flag::visible) &&
+        if (message.has(message_flag::void_ack) && message.has(message_flag::visible) &&
             tables_.history.payload_of(message.value) != message.value) {
             // Another message with the same payload may hold its offset, so its record key is
             // uncertain.
             key.second = History::no_record_key;
         }
         bool const has_key = key.second != History::no_record_key;
-        if (has(message, message_flag::in_drain)) {
-            if (is_guess(message) && has_key && !has(message, message_flag::excused) &&
+        if (message.has(message_flag::in_drain)) {
+            if (is_guess(message) && has_key && !message.has(message_flag::excused) &&
                 !may_be_replaced(message, key, {place, invoked})) {
                 require_record(key, {place, invoked});
             }
@@ -248,8 +244,8 @@ private:
     }
 
     [[nodiscard]] static bool must_stay(const Message& message) {
-        return has(message, message_flag::missing | message_flag::visible) &&
-               !has(message, message_flag::excused);
+        return message.has(message_flag::missing | message_flag::visible) &&
+               !message.has(message_flag::excused);
     }
 
     [[nodiscard]] bool is_counted(const Message& message) const {
@@ -264,12 +260,12 @@ private:
 
     /// Whether retention explains that the drain has no copy of the message.
     [[nodiscard]] bool has_expired(const Message& message) const {
-        return has(message, message_flag::below_start) &&
+        return message.has(message_flag::below_start) &&
                last_read(message) < tables_.key_of(message).start;
     }
 
     [[nodiscard]] bool was_stored(const Message& message) const {
-        return tables_.is_acked(message) || has(message, message_flag::visible);
+        return tables_.is_acked(message) || message.has(message_flag::visible);
     }
 
     [[nodiscard]] bool is_deletion(const Message& message) const {
@@ -280,7 +276,7 @@ private:
         // If the acked copy was legally lost but another copy was read, use the offset that was
         // read.
         bool const is_doubtful =
-            has(message, message_flag::void_ack) && has(message, message_flag::visible);
+            message.has(message_flag::void_ack) && message.has(message_flag::visible);
         return message.acked == absent || is_doubtful ? last_read(message) : message.acked;
     }
 

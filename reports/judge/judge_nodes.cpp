@@ -2,7 +2,6 @@
 // stored at that time or when they sent an ack, and what they truncated.
 #include "reports/judge/exposed.h"
 #include "reports/judge/judge_rules.h"
-#include "reports/judge/node_ends.h"
 
 #include <algorithm>
 #include <map>
@@ -12,19 +11,50 @@ namespace brokersim::reports {
 
 namespace {
 
-/// The high watermark that one broker showed for one key, and its flushed log end.
+/// The high watermark that one broker showed for one key, and its log ends. An end stays valid
+/// across crashes until a leo op changes it.
 struct Held {
+    struct Fall {
+        std::uint32_t position;
+        std::int64_t from;
+    };
+
     std::uint32_t node;
     const std::uint32_t* disk_losses;  // the broker's count of wiped or damaged disks
     std::uint32_t shown_in_life = 0;   // value of *disk_losses when `shown` was set
     std::int64_t shown = absent;       // largest HW since the disk was last lost
     std::int64_t flushed = absent;
+    std::int64_t end = absent;  // the one that Config::durable names
+    std::vector<Fall> falls{};  // past truncations of `end`; positions ascend, `from` descends
+
+    void move_end(std::int64_t to, std::uint32_t position) {
+        if (to < end) {
+            // An earlier truncation from the same or a lower end can never matter again.
+            while (!falls.empty() && falls.back().from <= end) {
+                falls.pop_back();
+            }
+            falls.push_back({position, end});
+        }
+        end = to;
+    }
+
+    /// Whether the end was above `offset` at some position from `since` to now, including the end
+    /// that was valid at `since`. since: none means from the beginning.
+    [[nodiscard]] bool has_held(std::int64_t offset, std::uint32_t since) const {
+        if (end > offset) {
+            return true;
+        }
+        auto const fall = since == none
+                              ? falls.begin()
+                              : std::ranges::upper_bound(falls, since, {}, &Fall::position);
+        return fall != falls.end() && fall->from > offset;
+    }
 };
 
 struct BrokersOfKey {
     Exposed exposed;
-    NodeEnds ends;
     std::vector<Held> held;
+    bool has_ends = false;     // a leo op came before
     bool over_budget = false;  // a budget_exceeded came before: rules 18, 19 and 21 are off
 };
 
@@ -34,8 +64,7 @@ public:
         : tables_{tables},
           history_{tables.history},
           findings_{findings},
-          keys_(history_.names.key_count()),
-          open_polls_(history_.names.process_count(), none) {}
+          keys_(history_.names.key_count()) {}
 
     [[gnu::flatten]] void run() {
         std::span const ops{history_.ops()};
@@ -64,10 +93,17 @@ private:
         if (op.kind == OpKind::leo) {
             History::Fact const fact = history_.offsets_of(op);
             bool const flushed = history_.config.durable == DurableEnd::flushed;
-            keys_[op.key].ends.on_leo(fact.node, flushed ? fact.second : fact.first, position);
-            committed_truncated(op.key, fact);
-        } else if (op.kind == OpKind::poll) {
-            on_poll(op, position);
+            Held& held = held_by(op.key, fact.node);
+            held.move_end(flushed ? fact.second : fact.first, position);
+            keys_[op.key].has_ends = true;
+            committed_truncated(op.key, held, fact);
+        } else if (op.kind == OpKind::poll && op.type != OpType::invoke) {
+            std::uint32_t const invoked = tables_.polls[next_poll_++].invoked;
+            for (const History::StoredPart& part : history_.parts(op)) {
+                if (part.hw != absent) {
+                    hw_regression(part.key, {invoked, position, part.epoch, part.hw});
+                }
+            }
         } else if (op.kind == OpKind::hw) {
             History::Fact const fact = history_.offsets_of(op);
             hw_ahead(op.key, fact);
@@ -83,20 +119,6 @@ private:
         } else if (op.kind == OpKind::crash &&
                    (op.disk == Disk::wiped || op.disk == Disk::damaged)) {
             ++disk_losses_[history_.fact_of(op).node];
-        }
-    }
-
-    void on_poll(const History::Op& op, std::uint32_t position) {
-        std::uint32_t& open = open_polls_[op.process];
-        if (op.type == OpType::invoke) {
-            open = position;
-            return;
-        }
-        std::uint32_t const invoked = std::min(std::exchange(open, none), position);
-        for (const History::StoredPart& part : history_.parts(op)) {
-            if (part.hw != absent) {
-                hw_regression(part.key, {invoked, position, part.epoch, part.hw});
-            }
         }
     }
 
@@ -151,11 +173,12 @@ private:
     /// required_acks brokers have a log end that reaches it.
     void hw_ahead(KeyId id, const History::Fact& fact) {
         const BrokersOfKey& key = keys_[id];
-        if (fact.first <= key.exposed.maximum() || !key.ends.any() || key.over_budget) {
+        if (fact.first <= key.exposed.maximum() || !key.has_ends || key.over_budget) {
             return;
         }
         findings_.look(Code::hw_ahead);
-        std::int64_t const have = key.ends.count_reaching(fact.first);
+        std::int64_t const have = std::ranges::count_if(
+            key.held, [&](const Held& held) { return held.end >= fact.first; });
         if (have < history_.config.required_acks) {
             findings_.add(Code::hw_ahead,
                           {findings_.key(id), Findings::number("node", fact.node),
@@ -169,7 +192,7 @@ private:
     void ack_before_durable(const History::Op& op) {
         for (const SendMop& mop : history_.sends(op)) {
             const BrokersOfKey& key = keys_[mop.key];
-            if (mop.offset == absent || !key.ends.any() || key.over_budget) {
+            if (mop.offset == absent || !key.has_ends || key.over_budget) {
                 continue;
             }
             const Pairing& pairing = tables_.pairing;
@@ -178,7 +201,9 @@ private:
                 return;
             }
             findings_.look(Code::ack_before_durable);
-            std::int64_t const have = key.ends.count_having_held(mop.offset, send.invoked);
+            std::int64_t const have = std::ranges::count_if(key.held, [&](const Held& held) {
+                return held.has_held(mop.offset, send.invoked);
+            });
             if (have < history_.config.required_acks) {
                 findings_.add(
                     Code::ack_before_durable,
@@ -191,8 +216,7 @@ private:
 
     /// Rule 21: a leo op whose flushed end is below both the broker's previous flushed end and the
     /// largest high watermark that it showed for the key since its disk was last wiped or damaged.
-    void committed_truncated(KeyId key, const History::Fact& fact) {
-        Held& held = held_by(key, fact.node);
+    void committed_truncated(KeyId key, Held& held, const History::Fact& fact) {
         std::int64_t const from = std::min(std::exchange(held.flushed, fact.second), held.shown);
         if (from == absent || keys_[key].over_budget) {
             return;
@@ -209,7 +233,7 @@ private:
     const History& history_;
     Findings& findings_;
     std::vector<BrokersOfKey> keys_;
-    std::vector<std::uint32_t> open_polls_;               // by process: its invocation, or none
+    std::size_t next_poll_ = 0;                           // in Tables::polls
     std::map<std::uint32_t, std::uint32_t> disk_losses_;  // by broker
 };
 

@@ -7,88 +7,61 @@ namespace brokersim::reports {
 
 namespace {
 
-/// Calls `visit(id, key, slot)` for the table slot of every offset, ordered by key and offset.
-template <class Visit>
-void each_slot(const Tables& tables, Visit visit) {
-    for (KeyId id = 0; id < tables.keys.size(); ++id) {
-        const KeyTable& key = tables.keys[id];
-        for (std::uint32_t i = 0; i < key.slot_count; ++i) {
-            visit(id, key, key.first_slot + i);
-        }
+/// Rule 7: some reader listed the offset as corrupt; reported once. Rule 8: the offset has at least
+/// two of: read values, acknowledged values, "a control entry" (null).
+void judge_dispute(const Tables& tables, KeyId id, std::uint32_t slot, Findings& findings) {
+    const Sighting& first = tables.sightings[slot];
+    std::int64_t const offset = tables.offset_of(tables.keys[id], slot);
+    if ((first.slot_flags & sighting::slot_corrupt) != 0) {
+        findings.add(Code::corrupt_record, {findings.key(id), Findings::number("offset", offset)});
     }
-}
-
-}  // namespace
-
-/// Rule 7: some reader listed the offset as corrupt; reported once.
-void corrupt_record(const Tables& tables, Findings& findings) {
-    for (const KeyTable& key : tables.keys) {
-        // Every offset counts as checked, since every reader verifies checksums.
-        findings.look(Code::corrupt_record, key.slot_count);
+    bool const control = (first.slot_flags & sighting::slot_control) != 0;
+    if (first.message == none || (first.next_in_slot == none && !control)) {
+        return;
     }
-    for (std::uint32_t const slot : tables.corrupt) {
-        auto const owner = std::upper_bound(
-            tables.keys.begin(), tables.keys.end(), slot,
-            [](std::uint32_t wanted, const KeyTable& key) { return wanted < key.first_slot; });
-        // A key without slots has the same first slot as the next key, so the last key with it is
-        // the owner.
-        const KeyTable& key = *(owner - 1);
-        findings.add(Code::corrupt_record,
-                     {findings.key(static_cast<KeyId>(&key - tables.keys.data())),
-                      Findings::number("offset", tables.offset_of(key, slot))});
+    std::vector<ValueId> ids(control ? 1 : 0, no_value);
+    for (std::uint32_t index = slot; index != none; index = tables.sightings[index].next_in_slot) {
+        ids.push_back(tables.pairing.messages[tables.sightings[index].message].value);
     }
+    Field values = findings.values("values", ids);
+    std::ranges::sort(values.values);
+    findings.add(Code::inconsistent_offset,
+                 {findings.key(id), Findings::number("offset", offset), values});
 }
-
-/// Rule 8: one offset has at least two of: read values, acknowledged values, "a control entry"
-/// (null).
-void inconsistent_offset(const Tables& tables, Findings& findings) {
-    each_slot(tables, [&](KeyId id, const KeyTable& key, std::uint32_t slot) {
-        const Sighting& first = tables.sightings[slot];
-        findings.look(Code::inconsistent_offset);
-        bool const control = (first.slot_flags & sighting::slot_control) != 0;
-        if (first.message == none || (first.next_in_slot == none && !control)) {
-            return;
-        }
-        std::vector<ValueId> values;
-        if (control) {
-            values.push_back(no_value);
-        }
-        for (std::uint32_t index = slot; index != none;
-             index = tables.sightings[index].next_in_slot) {
-            values.push_back(tables.pairing.messages[tables.sightings[index].message].value);
-        }
-        findings.add(Code::inconsistent_offset,
-                     {findings.key(id), Findings::number("offset", tables.offset_of(key, slot)),
-                      findings.sorted_values("values", values)});
-    });
-}
-
-namespace {
 
 /// Whether the drain has something at this offset: a record, a control entry or a corrupt record.
 bool in_drain(const Tables& tables, std::uint32_t slot) {
-    std::uint8_t const flags = tables.sightings[slot].slot_flags;
-    if ((flags & (sighting::slot_control | sighting::slot_drain_corrupt)) != 0) {
-        return true;
-    }
-    if (tables.sightings[slot].message == none) {
-        return false;
-    }
-    for (std::uint32_t index = slot; index != none; index = tables.sightings[index].next_in_slot) {
-        if ((tables.sightings[index].flags & sighting::drained) != 0) {
-            return true;
-        }
-    }
-    return false;
+    return (tables.flags_in(slot) & sighting::drained) != 0 ||
+           (tables.sightings[slot].slot_flags &
+            (sighting::slot_control | sighting::slot_drain_corrupt)) != 0;
 }
 
 }  // namespace
 
-namespace {
+void disputed_offsets(const Tables& tables, Findings& findings) {
+    for (KeyId id = 0; id < tables.keys.size(); ++id) {
+        const KeyTable& key = tables.keys[id];
+        // Every offset counts as checked, since every reader verifies checksums.
+        findings.look(Code::corrupt_record, key.slot_count);
+        findings.look(Code::inconsistent_offset, key.slot_count);
+        for (std::uint32_t slot = key.first_slot; slot < key.first_slot + key.slot_count; ++slot) {
+            if (!tables.is_undisputed(slot)) {
+                judge_dispute(tables, id, slot, findings);
+            }
+        }
+    }
+}
 
-/// Reports the gaps of all drained keys under `code`. Skips drains that the oracle assembled from
-/// the disks: they lack entries without an intact copy, and other rules report those as lost.
-void find_gaps(const Tables& tables, Findings& findings, Code code) {
+/// Rule 14: the drain has nothing for a range of offsets between its log start and high watermark,
+/// in a log that is `contiguous` and not compacted. The range is GAP_ALLOWED instead if the
+/// recorder did not know the control entries. Skips drains that the oracle assembled from the
+/// disks: they lack entries without an intact copy, and other rules report those as lost.
+void offset_gap(const Tables& tables, Findings& findings) {
+    const Config& config = tables.history.config;
+    if (!config.contiguous || config.compacted) {
+        return;
+    }
+    Code const code = config.unknown.control == Choice::yes ? Code::gap_allowed : Code::offset_gap;
     for (KeyId id = 0; id < tables.keys.size(); ++id) {
         const KeyTable& key = tables.keys[id];
         if (!key.drained() || tables.history.drain_of(tables.history.ops()[key.drain_op]).source ==
@@ -112,25 +85,6 @@ void find_gaps(const Tables& tables, Findings& findings, Code code) {
             }
         }
         report_until(key.hw);
-    }
-}
-
-}  // namespace
-
-/// Rule 14: the drain has nothing for a range of offsets between its log start and high watermark,
-/// in a log that is `contiguous` and not compacted. gap_allowed() reports the range instead if the
-/// recorder did not know the control entries.
-void offset_gap(const Tables& tables, Findings& findings) {
-    const Config& config = tables.history.config;
-    if (config.contiguous && !config.compacted && config.unknown.control != Choice::yes) {
-        find_gaps(tables, findings, Code::offset_gap);
-    }
-}
-
-void gap_allowed(const Tables& tables, Findings& findings) {
-    const Config& config = tables.history.config;
-    if (config.contiguous && !config.compacted && config.unknown.control == Choice::yes) {
-        find_gaps(tables, findings, Code::gap_allowed);
     }
 }
 

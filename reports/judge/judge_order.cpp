@@ -111,55 +111,14 @@ void raise_by_poll(const Tables& tables, const CompletedPoll& poll, Floors& floo
 
 namespace {
 
-/// Tells whether a rebalance may have moved a consumer, in a history whose rebalances are unknown.
-/// A consumer that assigns its own partitions never moves. One that subscribes and records its
-/// assignments moves only after an assign or subscribe op.
-class Memberships {
-public:
-    explicit Memberships(const Tables& tables) {
-        const History& history = tables.history;
-        if (history.config.unknown.rebalances != Choice::yes) {
-            return;
-        }
-        of_process_.resize(history.names.process_count());
-        for (std::uint32_t const position : tables.assigns) {
-            const History::Op& op = history.ops()[position];
-            of_process_[op.process].subscribes |= op.kind == OpKind::subscribe;
-            of_process_[op.process].assigns |= op.kind == OpKind::assign;
-        }
-    }
-
-    void on_assign(ProcessId process, std::uint32_t position) {
-        if (!of_process_.empty()) {
-            of_process_[process].assigned = position;
-        }
-    }
-    /// Whether a rebalance may have moved the consumer after `since`, the op that set its position.
-    [[nodiscard]] bool may_move(ProcessId process, std::uint32_t since) const {
-        if (of_process_.empty()) {
-            return false;
-        }
-        const Membership& member = of_process_[process];
-        return !member.assigns || (member.subscribes && member.assigned > since);
-    }
-
-private:
-    struct Membership {
-        std::uint32_t assigned = 0;
-        bool subscribes = false;
-        bool assigns = false;
-    };
-    std::vector<Membership> of_process_;
-};
-
 /// Applies rules 12 and 13 to the polls of all consumers.
 class PollWalk {
 public:
     PollWalk(const Tables& tables, Findings& findings)
-        : memberships_{tables},
-          tables_{tables},
+        : tables_{tables},
           findings_{findings},
           positions_{tables.history.names.process_count()},
+          assigned_(tables.history.names.process_count()),
           known_before_(tables.keys.size()) {}
 
     void on_poll(const CompletedPoll& poll) {
@@ -177,13 +136,9 @@ public:
         }
     }
 
-    /// The fields of each REWIND_ALLOWED note.
-    std::vector<std::vector<Field>> rewinds;
-    void on_membership(const History::Op& op, std::uint32_t position) {
-        memberships_.on_assign(op.process, position);
-    }
-
-    void on_assign(const History::Op& op) {
+    void on_assign(std::uint32_t position) {
+        const History::Op& op = tables_.history.ops()[position];
+        assigned_[op.process] = position;
         // J13: a key that stays keeps its position, unless the consumer seeks.
         positions_.drop(tables_.history, op);
     }
@@ -195,6 +150,17 @@ private:
         KeyId key;
         std::int64_t offset;
     };
+
+    /// Whether an unrecorded rebalance may have moved the consumer after `since`, the op that set
+    /// its position. A consumer that assigns its own partitions never moves. One that subscribes
+    /// and records its assignments moves only after an assign or subscribe op.
+    [[nodiscard]] bool may_move(ProcessId process, std::uint32_t since) const {
+        if (tables_.history.config.unknown.rebalances != Choice::yes) {
+            return false;
+        }
+        const Roster::Role& role = tables_.roster.roles()[process];
+        return !role.assigns || (role.subscribes && assigned_[process] > since);
+    }
 
     void walk(const CompletedPoll& poll, const History::Op& op, const History::StoredPart& part) {
         Moved& moved = moved_in_op(part.key);
@@ -214,10 +180,7 @@ private:
                 findings_.look(Code::poll_skip);
             }
             if (previous != absent && record.offset <= previous) {
-                findings_.add(
-                    Code::poll_nonmonotonic,
-                    {findings_.key(part.key), findings_.process(op.process),
-                     Findings::number("from", previous), Findings::number("to", record.offset)});
+                report_step(Code::poll_nonmonotonic, part.key, op.process, previous, record.offset);
             } else if (previous != absent && record.offset > previous + 1) {
                 skip(since, poll, part.key, previous, record);
             }
@@ -228,26 +191,27 @@ private:
     }
 
     /// Returns the position to compare the part's first record with. If a rebalance may have
-    /// rewound the consumer, notes the rewind and returns the offset before that record.
+    /// rewound the consumer, notes REWIND_ALLOWED and returns the offset before that record.
     std::int64_t after_rewind(const History::Op& op, const History::StoredPart& part,
                               std::int64_t position, std::uint32_t since) {
         std::int64_t const first = tables_.history.records(part.records).front().offset;
-        if (position == absent || first > position || !memberships_.may_move(op.process, since)) {
+        if (position == absent || first > position || !may_move(op.process, since)) {
             return position;
         }
-        rewinds.push_back({findings_.key(part.key), findings_.process(op.process),
-                           Findings::number("from", position), Findings::number("to", first)});
+        report_step(Code::rewind_allowed, part.key, op.process, position, first);
         return first - 1;
+    }
+
+    [[gnu::noinline]] void report_step(Code code, KeyId key, ProcessId process, std::int64_t from,
+                                       std::int64_t to) {
+        findings_.add(code, {findings_.key(key), findings_.process(process),
+                             Findings::number("from", from), Findings::number("to", to)});
     }
 
     /// Whether the slot holds a record that the consumer must not skip.
     [[nodiscard]] bool is_due(std::uint32_t slot, Rebalance rebalance) const {
         const Config& config = tables_.history.config;
-        std::uint8_t flags = 0;
-        for (std::uint32_t index = slot; index != none;
-             index = tables_.sightings[index].next_in_slot) {
-            flags |= tables_.sightings[index].flags;
-        }
+        std::uint8_t const flags = tables_.flags_in(slot);
         // Compaction may remove a record between two reads. After a rebalance, another consumer of
         // the group may have read the record.
         bool const stayed = !config.compacted || (flags & sighting::drained) != 0;
@@ -279,7 +243,7 @@ private:
             return;
         }
         ProcessId const process = tables_.history.ops()[poll.op].process;
-        bool const may_have_moved = since != poll.op && memberships_.may_move(process, since);
+        bool const may_have_moved = since != poll.op && may_move(process, since);
         // The commits of its group tell whether a member may begin there: see rule 24.
         if (may_have_moved && tables_.roster.has_commits() &&
             tables_.roster.roles()[process].group != none) {
@@ -334,22 +298,13 @@ private:
         return moved_.emplace_back(Moved{key, absent});
     }
 
-    Memberships memberships_;
     const Tables& tables_;
     Findings& findings_;
     ConsumerPositions positions_;
     std::vector<Moved> moved_;
+    std::vector<std::uint32_t> assigned_;  // by process: its last op of Tables::assigns
     std::vector<std::vector<std::uint32_t>> known_before_;  // by key, filled when first needed
 };
-
-[[gnu::flatten]] void walk_polls(const Tables& tables, PollWalk& walk) {
-    tables.each_consumer_op([&](const CompletedPoll& poll) { walk.on_poll(poll); },
-                            [&](std::uint32_t position) {
-                                const History::Op& op = tables.history.ops()[position];
-                                walk.on_assign(op);
-                                walk.on_membership(op, position);
-                            });
-}
 
 }  // namespace
 
@@ -357,22 +312,10 @@ private:
 /// in this op, else the consumer's position, else `from` - 1. Rule 13: known records lie between
 /// the two offsets, and the key had no budget_exceeded since the consumer took that position. Polls
 /// of type fail and info are checked but do not change the position.
-void poll_nonmonotonic_and_skip(const Tables& tables, Findings& findings) {
+[[gnu::flatten]] void poll_nonmonotonic_and_skip(const Tables& tables, Findings& findings) {
     PollWalk walk{tables, findings};
-    walk_polls(tables, walk);
-}
-
-/// REWIND_ALLOWED: a consumer went back as in rule 12, but an unrecorded rebalance may explain it.
-void rewind_allowed(const Tables& tables, Findings& findings) {
-    if (tables.history.config.unknown.rebalances != Choice::yes) {
-        return;
-    }
-    Findings others{tables.history.names};
-    PollWalk walk{tables, others};
-    walk_polls(tables, walk);
-    for (std::vector<Field>& fields : walk.rewinds) {
-        findings.add(Code::rewind_allowed, fields);
-    }
+    tables.each_consumer_op([&](const CompletedPoll& poll) { walk.on_poll(poll); },
+                            [&](std::uint32_t position) { walk.on_assign(position); });
 }
 
 }  // namespace brokersim::reports

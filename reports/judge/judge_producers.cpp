@@ -1,31 +1,14 @@
 // Rule 11: messages of one producer are in the log in the order in which it sent them.
-#include "reports/history/send_fields.h"
 #include "reports/judge/judge_rules.h"
+#include "reports/judge/producer_sequences.h"
 
 #include <algorithm>
 #include <map>
-#include <tuple>
+#include <utility>
 
 namespace brokersim::reports {
 
 namespace {
-
-struct Pair {
-    std::uint32_t first;
-    std::uint32_t second;
-
-    friend auto operator<=>(const Pair&, const Pair&) = default;
-};
-
-struct Entry {
-    std::int64_t epoch;
-    std::int64_t sequence;
-    std::uint32_t place;  // index of the message within its send
-    std::uint32_t send;   // ascends with time, for sends with the same sequence number
-    std::uint32_t message;
-
-    friend auto operator<=>(const Entry&, const Entry&) = default;
-};
 
 /// Finds consecutive messages of a producer that the log has in the wrong order. Reports each pair
 /// once.
@@ -37,27 +20,8 @@ public:
     /// Compares the messages of idempotent sends per key and producer (its pid, else its process),
     /// in the order of epoch, sequence and index in the op.
     void by_sequence() {
-        for (const Send& send : tables_.pairing.sends) {
-            if (!send.idempotent || !send.has_sequence || send.status == Status::failed) {
-                continue;
-            }
-            SendFields const fields = fields_of_send(tables_.history, send.invoked, send.completed);
-            bool const has_pid = fields.pid != absent;
-            std::int64_t const producer = has_pid ? fields.pid : send.process;
-            std::int64_t const epoch = fields.epoch == absent ? 0 : fields.epoch;
-            for (std::uint32_t i = 0; i < send.message_count; ++i) {
-                std::uint32_t const message = send.first_message + i;
-                if (tables_.low(tables_.pairing.messages[message]) != absent) {
-                    group(tables_.pairing.messages[message].key, has_pid, producer)
-                        .push_back({epoch, fields.sequence, i,
-                                    tables_.pairing.messages[message].send, message});
-                }
-            }
-        }
-        for (std::vector<Entry>& entries : groups_) {
-            if (!std::is_sorted(entries.begin(), entries.end())) {
-                std::sort(entries.begin(), entries.end());
-            }
+        auto const has_offset = [&](const Message& one) { return tables_.low(one) != absent; };
+        for (const auto& [producer, entries] : producer_sequences(tables_, has_offset)) {
             for (std::size_t i = 1; i < entries.size(); ++i) {
                 compare(entries[i - 1].message, entries[i].message);
             }
@@ -92,7 +56,7 @@ public:
     void report() {
         std::sort(pairs_.begin(), pairs_.end());
         pairs_.erase(std::unique(pairs_.begin(), pairs_.end()), pairs_.end());
-        for (const Pair& pair : pairs_) {
+        for (const auto& pair : pairs_) {
             const Message& first = tables_.pairing.messages[pair.first];
             const Message& second = tables_.pairing.messages[pair.second];
             findings_.add(
@@ -104,21 +68,6 @@ public:
     }
 
 private:
-    using GroupName = std::tuple<KeyId, bool, std::int64_t>;
-
-    std::vector<Entry>& group(KeyId key, bool has_pid, std::int64_t producer) {
-        GroupName const name{key, has_pid, producer};
-        if (groups_.empty() || name != last_name_) {
-            auto const [place, added] = group_ids_.try_emplace(name, groups_.size());
-            if (added) {
-                groups_.emplace_back();
-            }
-            last_name_ = name;
-            last_group_ = place->second;
-        }
-        return groups_[last_group_];
-    }
-
     void compare(std::uint32_t first, std::uint32_t second) {
         findings_.look(Code::producer_reorder);
         const Message& one = tables_.pairing.messages[first];
@@ -128,7 +77,7 @@ private:
             return;
         }
         if (tables_.low(two) <= tables_.low(one) && first_copy_known(one)) {
-            pairs_.push_back({first, second});
+            pairs_.emplace_back(first, second);
         }
     }
     /// Whether the offset of the first copy is known: there is only one, or the drain has every
@@ -141,12 +90,8 @@ private:
 
     const Tables& tables_;
     Findings& findings_;
-    std::map<GroupName, std::size_t> group_ids_;
-    std::vector<std::vector<Entry>> groups_;
-    GroupName last_name_;
-    std::size_t last_group_ = 0;
     std::map<KeyId, std::uint32_t> last_of_key_;
-    std::vector<Pair> pairs_;
+    std::vector<std::pair<std::uint32_t, std::uint32_t>> pairs_;
 };
 
 }  // namespace

@@ -2,7 +2,9 @@
 #include "reports/judge/judge_rules.h"
 
 #include <algorithm>
+#include <iterator>
 #include <map>
+#include <set>
 
 namespace brokersim::reports {
 
@@ -17,46 +19,24 @@ struct Dump {
 
 /// The offsets, in the committed range of both dumps, at which their entries differ or one has
 /// none.
-std::vector<std::int64_t> differences(const Dump& left, const Dump& right) {
+std::set<std::int64_t> differences(const Dump& left, const Dump& right) {
     std::int64_t const from = std::max(left.start, right.start);
     std::int64_t const to = std::min(left.hw, right.hw);
-    auto const begin_of = [from](const Dump& dump) {
-        return std::lower_bound(
-            dump.entries.begin(), dump.entries.end(), from,
-            [](const ReplicaEntry& entry, std::int64_t wanted) { return entry.offset < wanted; });
+    auto const committed = [&](const Dump& dump) {
+        auto const begin = std::ranges::lower_bound(dump.entries, from, {}, &ReplicaEntry::offset);
+        return std::span{begin, std::ranges::lower_bound(begin, dump.entries.end(), to, {},
+                                                         &ReplicaEntry::offset)};
     };
-    auto const end_of_offset = [](const Dump& dump, auto begin) {
-        auto end = begin;
-        while (end != dump.entries.end() && end->offset == begin->offset) {
-            ++end;
-        }
-        return end;
-    };
-    std::vector<std::int64_t> offsets;
-    auto l = begin_of(left);
-    auto r = begin_of(right);
-    while (true) {
-        bool const more_left = l != left.entries.end() && l->offset < to;
-        bool const more_right = r != right.entries.end() && r->offset < to;
-        if (!more_left && !more_right) {
-            return offsets;
-        }
-        if (!more_right || (more_left && l->offset < r->offset)) {
-            offsets.push_back(l->offset);
-            l = end_of_offset(left, l);
-        } else if (!more_left || r->offset < l->offset) {
-            offsets.push_back(r->offset);
-            r = end_of_offset(right, r);
-        } else {
-            auto const l_end = end_of_offset(left, l);
-            auto const r_end = end_of_offset(right, r);
-            if (!std::equal(l, l_end, r, r_end)) {
-                offsets.push_back(l->offset);
-            }
-            l = l_end;
-            r = r_end;
-        }
+    std::vector<ReplicaEntry> unmatched;
+    if (!std::ranges::equal(committed(left), committed(right))) {
+        std::ranges::set_symmetric_difference(committed(left), committed(right),
+                                              std::back_inserter(unmatched));
     }
+    std::set<std::int64_t> offsets;
+    for (const ReplicaEntry& entry : unmatched) {
+        offsets.insert(entry.offset);
+    }
+    return offsets;
 }
 
 }  // namespace

@@ -37,9 +37,6 @@ public:
     }
     /// A list field with the values in the given order.
     [[nodiscard]] Field values(std::string_view name, const std::vector<ValueId>& values) const;
-    /// A list field with the values in ascending order, null first.
-    [[nodiscard]] Field sorted_values(std::string_view name,
-                                      const std::vector<ValueId>& values) const;
     [[nodiscard]] Field process(ProcessId process, std::string_view name = "process") const;
     /// Null for the group of a history that names none.
     [[nodiscard]] Field group(TextId group) const;
@@ -56,20 +53,15 @@ private:
 };
 
 // judge_messages.cpp: what happened to each message.
-void lost_acked(const Tables& tables, Findings& findings);
-void duplicate(const Tables& tables, Findings& findings);
-void aborted_read(const Tables& tables, Findings& findings);
-void phantom(const Tables& tables, Findings& findings);
-void wrong_partition(const Tables& tables, Findings& findings);
-void read_before_send(const Tables& tables, Findings& findings);
-void ack_offset_mismatch(const Tables& tables, Findings& findings);
-void read_then_lost(const Tables& tables, Findings& findings);
+/// Rules 1 to 6, 9, 15 and 23 and the notes about messages share one walk over Tables::unusual.
+void message_rules(const Tables& tables, Findings& findings);
 void torn_batch(const Tables& tables, Findings& findings);
-void acked_after_deletion(const Tables& tables, Findings& findings);
+/// Adds VACUOUS if it applies; call it only without anomalies.
+void vacuous(const Tables& tables, Findings& findings);
 
 // judge_offsets.cpp: the records at each offset.
-void corrupt_record(const Tables& tables, Findings& findings);
-void inconsistent_offset(const Tables& tables, Findings& findings);
+/// Rules 7 and 8 share one walk over the offsets.
+void disputed_offsets(const Tables& tables, Findings& findings);
 void offset_gap(const Tables& tables, Findings& findings);
 void read_above_hw(const Tables& tables, Findings& findings);
 
@@ -92,17 +84,6 @@ void replica_divergence(const History& history, std::span<const std::uint32_t> p
 void subscriber_gap(const Tables& tables, Findings& findings);
 /// Rules 28 and 29 share one walk over the generations of each group.
 void generation_rules(const Tables& tables, Findings& findings);
-
-// judge_notes.cpp
-void duplicate_allowed(const Tables& tables, Findings& findings);
-void recovered(const Tables& tables, Findings& findings);
-void lost_excused(const Tables& tables, Findings& findings);
-void unseen(const Tables& tables, Findings& findings);
-void removed(const Tables& tables, Findings& findings);
-void rewind_allowed(const Tables& tables, Findings& findings);  // judge_order.cpp
-void gap_allowed(const Tables& tables, Findings& findings);     // judge_offsets.cpp
-/// Adds VACUOUS if it applies; call it only without anomalies.
-void vacuous(const Tables& tables, Findings& findings);
 
 // judge_accounting.cpp
 /// Fills the sums; returns the identity that does not hold (A1 to A6), if any.

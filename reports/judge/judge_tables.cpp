@@ -27,7 +27,8 @@ std::optional<Malformed> Tables::build() {
     if (auto flaw = scan_ops()) {
         return flaw;
     }
-    if (auto flaw = has_group_ops_ ? roster.build(history) : std::nullopt) {
+    bool const needs_roles = has_group_ops_ || history.config.unknown.rebalances == Choice::yes;
+    if (auto flaw = needs_roles ? roster.build(history) : std::nullopt) {
         return flaw;
     }
     lay_out_slots();
@@ -329,14 +330,9 @@ void Tables::see(std::uint32_t slot, std::uint32_t message, std::uint8_t flags) 
     sighting.flags |= flags;
 }
 
-void Tables::mark_corrupt(KeyId key, std::span<const std::int64_t> offsets, std::uint8_t flags) {
-    for (std::int64_t const offset : offsets) {
-        std::uint32_t const slot = lower_slot(keys[key], offset);
-        std::uint8_t& slot_flags = sightings[slot].slot_flags;
-        if ((slot_flags & sighting::slot_corrupt) == 0) {
-            corrupt.push_back(slot);
-        }
-        slot_flags |= flags;
+void Tables::mark_slots(const KeyTable& key, History::Range offsets, std::uint8_t flags) {
+    for (std::int64_t const offset : history.offsets(offsets)) {
+        sightings[lower_slot(key, offset)].slot_flags |= flags;
     }
 }
 
@@ -354,11 +350,8 @@ void Tables::mark_corrupt(KeyId key, std::span<const std::int64_t> offsets, std:
             }
             see(lower_slot(key, record.offset), message, sighting::drained);
         }
-        for (std::int64_t const offset : history.offsets(drain.control)) {
-            sightings[lower_slot(key, offset)].slot_flags |= sighting::slot_control;
-        }
-        mark_corrupt(id, history.offsets(drain.corrupt),
-                     sighting::slot_corrupt | sighting::slot_drain_corrupt);
+        mark_slots(key, drain.control, sighting::slot_control);
+        mark_slots(key, drain.corrupt, sighting::slot_corrupt | sighting::slot_drain_corrupt);
     }
 }
 
@@ -400,7 +393,7 @@ bool Tables::is_void_after_budget(const KeyTable& key, const Message& message,
                     key.ok_polled_max = std::max(key.ok_polled_max, record.offset);
                 }
             }
-            mark_corrupt(part.key, history.offsets(part.corrupt), sighting::slot_corrupt);
+            mark_slots(key, part.corrupt, sighting::slot_corrupt);
         }
     }
 }
@@ -502,6 +495,19 @@ std::vector<std::int64_t> Tables::visible_offsets(const Message& message) const 
                     [&](std::int64_t offset) { offsets.push_back(offset); });
     std::sort(offsets.begin(), offsets.end());
     return offsets;
+}
+
+KeyId Tables::smallest_sent_key(ValueId value) const {
+    KeyId smallest = no_key;
+    for (std::uint32_t index = pairing.message_of_value[value]; index != none;
+         index = pairing.messages[index].next) {
+        const Message& message = pairing.messages[index];
+        if (message.send != none && (smallest == no_key || history.names.key_text(message.key) <
+                                                               history.names.key_text(smallest))) {
+            smallest = message.key;
+        }
+    }
+    return smallest;
 }
 
 }  // namespace brokersim::reports

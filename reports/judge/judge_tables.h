@@ -110,13 +110,12 @@ public:
 
     const History& history;
     Pairing pairing;
-    Roster roster;  // empty unless an op subscribes or concerns a group
+    Roster roster;  // empty unless rebalances are unknown, or an op subscribes or concerns a group
     std::vector<KeyTable> keys;
     /// The first Sighting of each offset, indexed by slot, followed by all further ones.
     std::vector<Sighting> sightings;
     std::vector<CompletedPoll> polls;
     std::vector<std::uint32_t> assigns;  // positions of assign, subscribe, reset and leave ops
-    std::vector<std::uint32_t> corrupt;  // slots listed as corrupt, each once
     std::int64_t ignored = 0;            // ops that no rule uses
     std::uint64_t records_with_hw = 0;   // polled records whose response has a high watermark
     bool is_polled_above_hw = false;
@@ -148,6 +147,16 @@ public:
         const Send* send = send_of(message);
         return send != nullptr && send->status == Status::failed;
     }
+    /// Whether the message is in the drain or, if its key has no drain, was polled.
+    [[nodiscard]] bool is_found(const Message& message) const {
+        return message.has(key_of(message).drained() ? message_flag::in_drain
+                                                     : message_flag::visible);
+    }
+    /// Whether the message was acked without an offset and never read, in a log whose start has
+    /// moved.
+    [[nodiscard]] bool is_unplaced(const Message& message) const;
+    /// The key with the smallest name to which the value was sent; no_key if there is none.
+    [[nodiscard]] KeyId smallest_sent_key(ValueId value) const;
 
     /// Calls on_poll(CompletedPoll) and, for each op of `assigns` that may have taken place,
     /// on_assign(position), in the order of the history, up to the last poll.
@@ -207,6 +216,18 @@ public:
     [[nodiscard]] std::int64_t low(const Message& message) const {
         return min_offset(message, sighting::observed | sighting::acked);
     }
+    /// The flags of all sightings in a slot.
+    [[nodiscard]] std::uint8_t flags_in(std::uint32_t slot) const {
+        std::uint8_t flags = 0;
+        for (std::uint32_t index = slot; index != none; index = sightings[index].next_in_slot) {
+            flags |= sightings[index].flags;
+        }
+        return flags;
+    }
+    /// Whether at most one value, and no control entry or corruption, was reported in a slot.
+    [[nodiscard]] bool is_undisputed(std::uint32_t slot) const {
+        return sightings[slot].next_in_slot == none && sightings[slot].slot_flags == 0;
+    }
     /// J10: whether clients know of a record at this offset.
     [[nodiscard]] bool known(std::uint32_t slot) const {
         const Sighting& first = sightings[slot];
@@ -250,9 +271,6 @@ private:
     void classify(Message& message);
     [[nodiscard]] bool is_ordinary(const Message& message) const;
     void see_messages();
-    /// Whether the message was acked without an offset and never read, in a log whose start has
-    /// moved.
-    [[nodiscard]] bool is_unplaced(const Message& message) const;
     /// For messages that were acked without an offset and never read, decides from the offsets of
     /// neighbouring sequence numbers whether they are missing (J12) or below the log start
     /// (judge_brackets.cpp).
@@ -277,7 +295,7 @@ private:
     /// one value at very many offsets, or many values at one, do not make the judge quadratic.
     [[nodiscard]] std::uint32_t find(std::uint32_t slot, std::uint32_t message) const;
     void see(std::uint32_t slot, std::uint32_t message, std::uint8_t flags);
-    void mark_corrupt(KeyId key, std::span<const std::int64_t> offsets, std::uint8_t flags);
+    void mark_slots(const KeyTable& key, History::Range offsets, std::uint8_t flags);
 
     std::vector<Extent> extents_;
     std::vector<std::int64_t> sparse_;
