@@ -47,6 +47,21 @@ TEST_CASE("check: a stream that throws at its end is read like any other", "[che
     CHECK(run_check("-", in, CheckOutput::json, out, out) == 0);
 }
 
+TEST_CASE("check: a send without a partition may stand beside a poll without a result", "[check]") {
+    std::string const ops =
+        R"({"process":1,"type":"invoke","f":"send","mops":[{"f":"send","key":"k/-1","value":"a"}]})"
+        "\n"
+        R"({"process":1,"type":"ok","f":"send",)"
+        R"("mops":[{"f":"send","key":"k/0","value":"a","offset":0}]})"
+        "\n"
+        R"({"process":2,"type":"ok","f":"poll","mops":[{"f":"poll","records":null}]})"
+        "\n"
+        R"({"process":"drain","type":"ok","f":"drain","key":"k/0","start":0,"hw":1,)"
+        R"("records":[[0,"a"]]})"
+        "\n";
+    CHECK(check(head + ops).code == 0);
+}
+
 TEST_CASE("check: the judge rejects in memory the drains that the reader rejects", "[check]") {
     auto const flaw_of = [](const std::vector<std::int64_t>& starts) {
         History history;
