@@ -119,8 +119,8 @@
 // client read its offset: INCONCLUSIVE), VACUOUS (nothing acknowledged, nothing read:
 // INCONCLUSIVE). Notes for findings that unrecorded events may explain: REMOVED (J14),
 // REWIND_ALLOWED (J13), GAP_ALLOWED (offsets that may hold control entries), RECEIVED_AGAIN (only
-// when comparing lists of sent and received messages: reports/import/). Notes for records
-// that a group never handled (J18): COMMITTED_UNHANDLED, SKIPPED_BY_RESET, SKIPPED_BY_ADMIN,
+// when comparing lists of sent and received messages: reports/import/). Notes for records that a
+// group never handled (J18): COMMITTED_UNHANDLED, SKIPPED_BY_RESET, SKIPPED_BY_ADMIN,
 // SKIPPED_BY_SEEK, EXPIRED_UNHANDLED, NOT_REACHED; for those that it handled again:
 // REPEATED_UNCOMMITTED, REPEATED_BY_ZOMBIE, REPEATED_BY_RESET, REPEATED_BY_REWIND. SUBSCRIBER_GAP:
 // subscribers without a group left due records between them. A history without anomalies is also

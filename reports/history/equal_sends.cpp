@@ -1,6 +1,8 @@
 // Groups equal sends that overlap in time, and assigns their completions by offset.
 #include "reports/history/equal_sends.h"
 
+#include "reports/history/running_maximum.h"
+
 #include <algorithm>
 #include <map>
 #include <set>
@@ -80,11 +82,6 @@ public:
 
 private:
     using Name = std::pair<ProcessId, std::vector<Payload>>;
-    /// An op that reports a higher offset of a key than all earlier ops.
-    struct LogEnd {
-        std::int64_t offset;
-        std::uint32_t position;
-    };
 
     [[nodiscard]] Name name_of(const History::Op& op) const {
         Name name{op.process, {}};
@@ -100,13 +97,13 @@ private:
             const History::Op& op = history_.ops()[position];
             if (op.kind == OpKind::send && op.type == OpType::ok) {
                 for (const SendMop& mop : history_.sends(op)) {
-                    note_offset(mop.key, {mop.offset, position});
+                    ends_[mop.key].raise(position, mop.offset);
                     acked.push_back(mop);
                 }
             } else if (op.kind == OpKind::poll && op.type != OpType::invoke) {
                 for (const History::StoredPart& part : history_.parts(op)) {
                     for (const Record& record : history_.records(part.records)) {
-                        note_offset(part.key, {record.offset, position});
+                        ends_[part.key].raise(position, record.offset);
                         unacked_[{part.key, record.value}].insert(record.offset);
                     }
                 }
@@ -114,13 +111,6 @@ private:
         }
         for (const SendMop& mop : acked) {
             unacked_[{mop.key, mop.value}].erase(mop.offset);
-        }
-    }
-
-    void note_offset(KeyId key, LogEnd end) {
-        std::vector<LogEnd>& ends = ends_[key];
-        if (ends.empty() || ends.back().offset < end.offset) {
-            ends.push_back(end);
         }
     }
 
@@ -141,9 +131,7 @@ private:
                           op.type == OpType::fail ? SendAnswer::failed : SendAnswer::unknown};
         if (op.type == OpType::ok && first.offset != absent) {
             answer.offset = first.offset;
-            answer.sent_before =
-                std::ranges::lower_bound(ends_[first.key], first.offset, {}, &LogEnd::offset)
-                    ->position;
+            answer.sent_before = ends_[first.key].first_reaching(first.offset);
         }
         auto const found = open_.find(name_of(op));
         if (found == open_.end()) {
@@ -167,11 +155,8 @@ private:
             });
         // A send with an unknown outcome may have stored a record that a consumer has polled.
         const std::set<std::int64_t>& records = unacked_[name.second.front()];
-        const std::vector<LogEnd>& ends = ends_[name.second.front().first];
-        auto const since =
-            std::ranges::lower_bound(ends, equal.invocations.front(), {}, &LogEnd::position);
-        auto record =
-            records.upper_bound(since == ends.begin() ? absent : std::prev(since)->offset);
+        const RunningMaximum& end = ends_[name.second.front().first];
+        auto record = records.upper_bound(end.before(equal.invocations.front()));
         for (SendAnswer& answer : equal.answers) {
             if (answer.offset == SendAnswer::unknown && record != records.end()) {
                 answer.offset = *record++;
@@ -187,7 +172,7 @@ private:
     std::map<Payload, std::set<std::int64_t>> unacked_;  // polled offsets that no ack names
     std::map<Name, EqualSends> open_;
     std::map<std::pair<ProcessId, KeyId>, std::uint32_t> last_invoked_;
-    std::map<KeyId, std::vector<LogEnd>> ends_;
+    std::map<KeyId, RunningMaximum> ends_;
     std::vector<SendOps> sends_;
 };
 

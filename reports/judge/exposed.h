@@ -2,7 +2,7 @@
 // They are collected during one walk over the history.
 #pragma once
 
-#include "reports/history.h"
+#include "reports/history/running_maximum.h"
 
 #include <algorithm>
 #include <cstdint>
@@ -10,8 +10,8 @@
 
 namespace brokersim::reports {
 
-/// The high watermarks that clients saw for one key since the last budget_exceeded. Stores, per
-/// epoch, the op positions at which the maximum rose, so that largest() is a binary search.
+/// The high watermarks that clients saw for one key since the last budget_exceeded. Keeps a running
+/// maximum for each epoch, so that largest() is a binary search.
 class Exposed {
 public:
     /// The largest watermark shown before `position` in `epoch` or an earlier one. A watermark
@@ -19,14 +19,8 @@ public:
     [[nodiscard]] std::int64_t largest(std::uint32_t position, std::int64_t epoch) const {
         std::int64_t result = absent;
         for (const Lane& lane : lanes_) {
-            if (lane.epoch != absent && epoch != absent && lane.epoch > epoch) {
-                continue;
-            }
-            auto const after = std::lower_bound(
-                lane.rises.begin(), lane.rises.end(), position,
-                [](const Rise& rise, std::uint32_t wanted) { return rise.position < wanted; });
-            if (after != lane.rises.begin()) {
-                result = std::max(result, (after - 1)->hw);
+            if (lane.epoch == absent || epoch == absent || lane.epoch <= epoch) {
+                result = std::max(result, lane.shown.before(position));
             }
         }
         return result;
@@ -39,9 +33,7 @@ public:
         auto lane = std::find_if(lanes_.rbegin(), lanes_.rend(),
                                  [&](const Lane& other) { return other.epoch == epoch; });
         Lane& chosen = lane == lanes_.rend() ? lanes_.emplace_back(Lane{epoch, {}}) : *lane;
-        if (chosen.rises.empty() || chosen.rises.back().hw < hw) {
-            chosen.rises.push_back({position, hw});
-        }
+        chosen.shown.raise(position, hw);
     }
 
     void forget() {
@@ -50,13 +42,9 @@ public:
     }
 
 private:
-    struct Rise {
-        std::uint32_t position;
-        std::int64_t hw;
-    };
     struct Lane {
         std::int64_t epoch;
-        std::vector<Rise> rises;
+        RunningMaximum shown;
     };
 
     std::vector<Lane> lanes_;  // one per epoch, in the order of appearance

@@ -59,7 +59,7 @@ void GroupOffsets::add_commit(const Call& call, std::uint32_t visible_from) {
     }
     const History::Op& op = history_.ops()[call.last_op()];
     auto const asked = history_.key_offsets(history_.ops()[call.began()]);
-    auto const answered = op.count == 0 ? asked : history_.key_offsets(op);
+    auto const answered = offsets_of(history_, call);
     has_blind_commit_ |= answered.empty() && outcome == OpType::info;
     OffsetWrite write{.op = call.last_op(),
                       .visible_from = visible_from,

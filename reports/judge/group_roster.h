@@ -70,6 +70,13 @@ private:
     return call.completed == none ? OpType::info : history.ops()[call.completed].type;
 }
 
+/// The offsets of a commit: those of its last line, else those of its invocation.
+[[nodiscard]] inline std::span<const KeyOffset> offsets_of(const History& history,
+                                                           const Call& call) {
+    const History::Op& last = history.ops()[call.last_op()];
+    return history.key_offsets(last.count != 0 ? last : history.ops()[call.began()]);
+}
+
 /// Whether an offset that was committed no earlier than one op may have expired before another.
 [[nodiscard]] bool may_have_expired(const History& history, std::uint32_t since, std::uint32_t now);
 

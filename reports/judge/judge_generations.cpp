@@ -91,11 +91,6 @@ public:
 private:
     using ByProcess = std::map<ProcessId, std::vector<std::uint32_t>>;  // ascending positions
 
-    [[nodiscard]] std::span<const KeyOffset> offsets_of(const Call& commit) const {
-        const History::Op& done = history_.ops()[commit.completed];
-        return history_.key_offsets(done.count != 0 ? done : history_.ops()[commit.began()]);
-    }
-
     /// An op that shows that the coordinator has stored a generation.
     struct Witness {
         std::size_t term;
@@ -111,7 +106,7 @@ private:
 
     /// Whether the commit gives the group an offset that stays until a deletion or expiry.
     [[nodiscard]] bool stays(const Call& call) const {
-        return std::ranges::any_of(offsets_of(call), [&](const KeyOffset& entry) {
+        return std::ranges::any_of(offsets_of(history_, call), [&](const KeyOffset& entry) {
             return tables_.keys[entry.key].deleted == none;
         });
     }
@@ -252,7 +247,7 @@ private:
             return;
         }
         findings_.look(Code::zombie_commit);
-        for (const KeyOffset& entry : offsets_of(call)) {
+        for (const KeyOffset& entry : offsets_of(history_, call)) {
             const std::vector<Witness>& all = assignments_[entry.key];
             auto const next = std::ranges::lower_bound(all, call.began(), {}, &Witness::op);
             if (next == all.begin()) {
@@ -301,7 +296,7 @@ private:
              may_have_restarted(successor, term, call.completed))) {
             return;
         }
-        for (const KeyOffset& entry : offsets_of(call)) {
+        for (const KeyOffset& entry : offsets_of(history_, call)) {
             report_zombie(call, term, entry, newest);
         }
     }

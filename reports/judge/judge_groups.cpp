@@ -144,10 +144,9 @@ private:
 
     void on_commit(const Call& call, const History::Op& op) {
         ++account_.commits;
-        const History::Op& listing = op.count != 0 ? op : history_.ops()[call.began()];
         Cause const cause =
             role(op).consumes ? Cause::committed_early : Cause::moved_by_administrator;
-        for (const KeyOffset& entry : history_.key_offsets(listing)) {
+        for (const KeyOffset& entry : offsets_of(history_, call)) {
             partition(entry.key).fates.pass(entry.offset, {cause, call.completed});
         }
     }

@@ -20,22 +20,16 @@ ReadableLogs::ReadableLogs(const Tables& tables)
         const History::Op& op = history.ops()[position];
         if (op.kind == OpKind::send && op.type == OpType::ok) {
             for (const SendMop& mop : history.sends(op)) {
-                raise_end(mop.key, {position, mop.offset + 1});
+                ends_[mop.key].raise(position, mop.offset + 1);
             }
         } else if (op.kind == OpKind::poll && op.type == OpType::ok) {
             for (const History::StoredPart& part : history.parts(op)) {
                 if (part.records.count != 0) {
-                    raise_end(part.key,
-                              {position, history.records(part.records).back().offset + 1});
+                    ends_[part.key].raise(position,
+                                          history.records(part.records).back().offset + 1);
                 }
             }
         }
-    }
-}
-
-void ReadableLogs::raise_end(KeyId key, End end) {
-    if (end.offset > (ends_[key].empty() ? 0 : ends_[key].back().offset)) {
-        ends_[key].push_back(end);
     }
 }
 
@@ -89,8 +83,7 @@ std::int64_t ReadableLogs::gap_start(KeyId key, std::int64_t offset) const {
 }
 
 std::int64_t ReadableLogs::end_before(KeyId key, std::uint32_t position) const {
-    auto const next = std::ranges::lower_bound(ends_[key], position, {}, &End::position);
-    return next == ends_[key].begin() ? 0 : std::prev(next)->offset;
+    return std::max<std::int64_t>(ends_[key].before(position), 0);
 }
 
 }  // namespace brokersim::reports

@@ -1,6 +1,7 @@
 // The logs as consumer groups meet them: which records a reader must get, and where a log ended.
 #pragma once
 
+#include "reports/history/running_maximum.h"
 #include "reports/judge/judge_tables.h"
 
 #include <vector>
@@ -26,16 +27,9 @@ public:
     [[nodiscard]] std::int64_t end_before(KeyId key, std::uint32_t position) const;
 
 private:
-    struct End {
-        std::uint32_t position;
-        std::int64_t offset;
-    };
-
-    void raise_end(KeyId key, End end);
-
     const Tables& tables_;
     std::vector<std::vector<std::int64_t>> due_;  // by key, ascending
-    std::vector<std::vector<End>> ends_;          // by key, ascending
+    std::vector<RunningMaximum> ends_;            // by key
 };
 
 }  // namespace brokersim::reports
