@@ -76,6 +76,19 @@ std::string badge(Document::Tone tone, std::string_view word) {
                        styles.at(static_cast<std::size_t>(tone)), escape_xml(word));
 }
 
+/// Calls `write` with the first items, and in a fold with the others.
+template <class Items>
+void fold_rest(Document& document, const Items& items, const auto& write) {
+    constexpr std::ptrdiff_t open_max = 10;
+    auto const rest = items.begin() + std::min(std::ssize(items), open_max);
+    write(Items(items.begin(), rest));
+    if (rest != items.end()) {
+        document.begin_fold(fmt::format("The other {}", items.end() - rest));
+        write(Items(rest, items.end()));
+        document.end_fold();
+    }
+}
+
 }  // namespace
 
 std::string Document::escaped(std::string_view text) const {
@@ -116,6 +129,9 @@ void Document::add(const std::string& block) {
         is_full_ = is_full_ || text_.size() + block.size() + room_to_end > markdown->bytes_max;
         text_ += is_full_ ? "" : block + "\n";
     } else if (const Text* const plain = std::get_if<Text>(&format_)) {
+        if (is_in_fold_ && !plain->shows_folds) {
+            return;
+        }
         for (auto const line : block | std::views::split('\n')) {
             text_ += plain->indent + std::string{line.begin(), line.end()} + "\n";
         }
@@ -145,9 +161,15 @@ void Document::begin_card(Tone tone, std::string_view label, std::string_view te
 }
 
 void Document::begin_fold(std::string_view caption) {
-    add(is<Text>() ? fmt::format("{}:\n", caption)
-                   : fmt::format("<details><summary>{}</summary>\n", escape_xml(caption)));
-    is_in_fold_ = !is_full_ && !is<Text>();
+    const Text* const plain = std::get_if<Text>(&format_);
+    add(plain != nullptr
+            ? fmt::format("{}:{}\n", caption, plain->shows_folds ? "" : " see the report")
+            : fmt::format("<details><summary>{}</summary>\n", escape_xml(caption)));
+    is_in_fold_ = !is_full_;
+}
+
+void Document::end_fold() {
+    text_ += std::exchange(is_in_fold_, false) && !is<Text>() ? "</details>\n\n" : "";
 }
 
 void Document::paragraph(const Pieces& pieces) {
@@ -211,6 +233,14 @@ void Document::table(const std::vector<std::string>& head, const Rows& rows) {
     add(is<Html>() ? "<div class=\"wide\"><table>" + block + "</table></div>\n" : block);
 }
 
+void Document::short_list(const std::vector<Pieces>& items) {
+    fold_rest(*this, items, [&](const std::vector<Pieces>& part) { list(part); });
+}
+
+void Document::short_table(const std::vector<std::string>& head, const Rows& rows) {
+    fold_rest(*this, rows, [&](const Rows& part) { table(head, part); });
+}
+
 void Document::exhibit(const Exhibit& exhibit) {
     if (!exhibit.rows.empty()) {
         paragraph({exhibit.title + ":"});
@@ -225,6 +255,11 @@ void Document::code(std::string_view language, std::string_view text) {
                                    escape_xml(text))
         : is<Text>() ? lines
                      : fmt::format("{0}{1}\n{2}{0}\n", fence_for(text, 3), language, lines));
+}
+
+void Document::command(const std::string& purpose, const std::string& line) {
+    paragraph({purpose + ":"});
+    is<Text>() ? add("    " + line + "\n") : code("sh", line);
 }
 
 void Document::curve(const Curve& curve) {

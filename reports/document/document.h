@@ -37,6 +37,7 @@ public:
     /// For a console.
     struct Text {
         std::string indent = {};  // begins every line
+        bool shows_folds = true;  // false: only their captions, which refer to the report
     };
     /// For GitHub and GitLab. Links become paths, since a CI page or a ticket is far from the
     /// campaign's folder. Ends with a note before the first block that would exceed `bytes_max`.
@@ -63,7 +64,7 @@ public:
     void end_card() { html("</article>\n"); }
     /// The blocks up to end_fold() are hidden until the reader asks for them.
     void begin_fold(std::string_view caption);
-    void end_fold() { text_ += std::exchange(is_in_fold_, false) ? "</details>\n\n" : ""; }
+    void end_fold();
 
     void paragraph(const Pieces& pieces);
     /// A paragraph that begins with a bold label.
@@ -73,9 +74,14 @@ public:
     void list(const std::vector<std::string>& items);
     /// head: empty if the first cell labels each row.
     void table(const std::vector<std::string>& head, const Rows& rows);
+    /// The same, but all that follows the first ten items is in a fold.
+    void short_list(const std::vector<Pieces>& items);
+    void short_table(const std::vector<std::string>& head, const Rows& rows);
     void exhibit(const Exhibit& exhibit);
     /// Text to read or copy as it stands. language: "sh", "json", or empty.
     void code(std::string_view language, std::string_view text);
+    /// A line to copy, below its purpose.
+    void command(const std::string& purpose, const std::string& line);
     void curve(const Curve& curve);
     /// Markup that only the page has, such as a drawing.
     void html(std::string_view markup) { text_ += is<Html>() ? markup : ""; }

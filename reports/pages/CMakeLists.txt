@@ -2,8 +2,8 @@ brokersim_library(brokersim_run_page brokersim::run_page NOT_IN_RUNS
     SOURCES charts.cpp run_page.cpp run_picture.cpp
     LINK brokersim::results)
 brokersim_library(brokersim_pages brokersim::pages NOT_IN_RUNS
-    SOURCES bug_card.cpp campaign_page.cpp campaign_words.cpp coverage_sections.cpp
-            jepsen.cpp junit.cpp perfetto.cpp shiviz.cpp surfaces.cpp
+    SOURCES annotations.cpp bug_card.cpp campaign_page.cpp campaign_words.cpp
+            coverage_sections.cpp jepsen.cpp junit.cpp perfetto.cpp shiviz.cpp
     LINK brokersim::run_page brokersim::summary)
 
 # The script and the style sheet of run pictures, as text for the C++ source that writes them.

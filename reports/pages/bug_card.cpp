@@ -60,7 +60,7 @@ void write_frequency(Document& document, const Summary& summary, const SummaryBu
     const BugRate& rate = bug.record.rates.at(scenario);
     document.fact("How often:",
                   {fmt::format("{} of {} failed; {} of the {} of the scenario ", bug.runs,
-                               count_of(summary.seeds, "run"), rate.failed, rate.runs),
+                               count_of(summary.total.seeds, "run"), rate.failed, rate.runs),
                    {Style::code, scenario},
                    "."});
 }
@@ -148,9 +148,9 @@ void write_signatures(Document& document, const SummaryBug& bug) {
     std::vector<Pieces> items;
     for (const SummaryFinding& finding :
          std::span{bug.findings}.first(std::min(bug.findings.size(), listed_max))) {
-        Pieces& item = items.emplace_back(Pieces{{Style::code, title_of(finding.row)},
-                                                 ": " + count_of(finding.row.seeds, "run")});
-        const SeedResult& seed = finding.row.shortest.front();
+        Pieces& item = items.emplace_back(Pieces{{Style::code, finding.title()},
+                                                 ": " + count_of(finding.failures.size(), "run")});
+        const SeedResult& seed = finding.example();
         item.emplace_back(", such as ");
         item.emplace_back(Style::link, fmt::format("{} {:#x}", seed.scenario, seed.seed),
                           bundle_path(seed) + (is_unseen(seed) ? "/repro.json" : "/report.html"));
@@ -193,6 +193,18 @@ void write_body(Document& document, const Summary& summary, const SummaryBug& bu
     write_signatures(document, bug);
 }
 
+/// The lanes, verdict and cause of a finding, ending with its signature and without a newline.
+std::string failure_lines(const SummaryFinding& finding) {
+    std::string const signature = "  signature " + finding.signature;
+    if (finding.failure.ends_with(signature + "\n")) {
+        return finding.failure.substr(0, finding.failure.size() - 1);
+    }
+    const SeedResult& seed = finding.example();
+    return fmt::format("FAIL  {}  seed {:#x}   {}   ({} events)\n  {}\n{}", seed.scenario,
+                       seed.seed, seed.violated.empty() ? "" : seed.violated.front(), seed.events,
+                       seed.summary, signature);
+}
+
 std::string ticket_key(std::string name) {
     std::ranges::replace_if(
         name, [](unsigned char c) { return std::isalnum(c) == 0 && c != '_' && c != '.'; }, '_');
@@ -218,6 +230,37 @@ void write_card(Document& document, const Summary& summary, const SummaryBug& bu
                         capitalised(label_of(bug)), capitalised(bug.record.title));
     write_body(document, summary, bug);
     document.end_card();
+}
+
+void write_block(Document& document, const Summary& summary, const SummaryBug& bug,
+                 std::string_view folder) {
+    const SummaryFinding& first = bug.findings.front();
+    document.paragraph(
+        {fmt::format("\n{} {}: {}\n{}  ({}, {} seeds share it)", label_of(bug), bug.name(),
+                     count_of(bug.runs, "failing run"), failure_lines(first), name_of(first.state),
+                     first.failures.size())});
+    for (const SummaryFinding& other : std::span{bug.findings}.subspan(1)) {
+        document.paragraph({fmt::format("probably the same bug: {}  ({}, {} seeds)", other.title(),
+                                        name_of(other.state), other.failures.size())});
+    }
+    document.command("to tolerate it, add to scenarios/known-findings.json",
+                     known_entry(summary, bug));
+    auto const call = [&](std::string_view verb, std::string_view path) {
+        return fmt::format("{} {} {}", program_call(), verb,
+                           shell_quoted(fmt::format("{}/{}", folder, path)));
+    };
+    const SeedResult& seed = first.example();
+    if (is_unseen(seed)) {
+        return document.command("to reproduce it", call("replay", bundle_path(seed)));
+    }
+    if (!first.shrunk.empty()) {
+        document.command(bug.is_fully_shrunk() ? "the smallest scenario that fails this way"
+                                               : "a partly shrunk scenario that fails this way",
+                         call("run", first.shrunk));
+    }
+    document.command("to explain it", call("explain", bundle_path(seed)));
+    document.command("to shrink it", call("shrink", bundle_path(seed)));
+    document.command("to reproduce it", repro_command(summary.manifest, seed));
 }
 
 std::vector<Ticket> tickets_of(const Summary& summary) {

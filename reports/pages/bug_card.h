@@ -1,4 +1,4 @@
-// Bug card: all that a reader needs to know of one bug, for the campaign's page and for a ticket.
+// Bug card: all that a reader needs to know of one bug, for a page, a ticket or a console.
 #pragma once
 
 #include "reports/document/document.h"
@@ -10,6 +10,9 @@
 namespace brokersim::reports {
 
 void write_card(Document& document, const Summary& summary, const SummaryBug& bug);
+/// For a console: how its example failed, and commands for its bundle in the campaign's `folder`.
+void write_block(Document& document, const Summary& summary, const SummaryBug& bug,
+                 std::string_view folder);
 
 /// The text of every ticket begins with this.
 inline constexpr std::string_view ticket_mark = "<!-- brokersim bug ";

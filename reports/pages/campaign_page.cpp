@@ -26,15 +26,12 @@ std::vector<Pieces> first_of(std::vector<Pieces> items) {
     return items;
 }
 
-void write_verdict(Document& document, const Summary& summary) {
-    bool const is_red = summary.is_red();
-    document.title(is_red ? Document::Tone::bad : Document::Tone::good, is_red ? "Red" : "Green",
-                   verdict_sentence(summary));
+std::vector<Pieces> problem_items(const Summary& summary) {
     std::vector<Pieces> items;
     for (const Problem& problem : problems_of(summary)) {
         items.push_back({{Style::bold, problem.name}, ": " + problem.text});
     }
-    document.list(first_of(std::move(items)));
+    return items;
 }
 
 void write_bugs(Document& document, const Summary& summary) {
@@ -47,8 +44,24 @@ void write_bugs(Document& document, const Summary& summary) {
         document.paragraph(
             {fmt::format("{} more bugs are in summary.json.", summary.bugs.size() - cards_max)});
     }
-    for (const std::string& line : unseen_known_of(summary)) {
-        document.paragraph({line});
+}
+
+/// For a console, a tolerated bug gets a line for each of its findings.
+void write_blocks(Document& document, const Summary& summary, std::string_view folder) {
+    constexpr std::size_t blocks_max = 10;
+    std::size_t red = 0;
+    for (const SummaryBug& bug : summary.bugs) {
+        if (bug.is_tolerated()) {
+            for (const SummaryFinding& finding : bug.findings) {
+                document.paragraph({fmt::format("known  {}  {} seeds  {}", finding.title(),
+                                                finding.failures.size(), finding.note)});
+            }
+        } else if (++red <= blocks_max) {
+            write_block(document, summary, bug, folder);
+        }
+    }
+    if (red > blocks_max) {
+        document.paragraph({fmt::format("\n{} more bugs are in summary.md", red - blocks_max)});
     }
 }
 
@@ -72,7 +85,14 @@ void write_commits(Document& document, const Summary& summary) {
     document.list(first_of(std::move(items)));
 }
 
-void write_comparison(Document& document, const Summary& summary) {
+/// The known findings that did not occur, and the comparison with the previous campaign.
+void write_changes(Document& document, const Summary& summary) {
+    for (const std::string& line : unseen_known_of(summary)) {
+        document.paragraph({line});
+    }
+    if (!summary.comparison) {
+        return;
+    }
     const Comparison& comparison = *summary.comparison;
     document.heading("Since the previous campaign");
     write_commits(document, summary);
@@ -96,31 +116,24 @@ void write_comparison(Document& document, const Summary& summary) {
 
 void write_scenarios(Document& document, const Summary& summary) {
     constexpr double nanoseconds_per_hour = 3.6e12;
+    const ChunkResult& total = summary.total;
     document.heading("Scenarios");
     document.paragraph({fmt::format(
         "A run is one scenario with one seed. Of {}, {} passed and {} failed; {} proved nothing "
         "({} void, {} inconclusive). They simulated {:.1f} hours, with {}.",
-        count_of(summary.seeds, "run"), summary.passed, summary.failed,
-        summary.voided + summary.inconclusive, summary.voided, summary.inconclusive,
-        static_cast<double>(summary.virtual_ns) / nanoseconds_per_hour,
-        count_of(static_cast<std::uint64_t>(summary.acked), "acknowledged message"))});
-    std::vector<std::pair<std::string, ScenarioCounts>> sorted(summary.scenarios.begin(),
-                                                               summary.scenarios.end());
+        count_of(total.seeds, "run"), total.passed, total.failed, total.voided + total.inconclusive,
+        total.voided, total.inconclusive,
+        static_cast<double>(total.virtual_ns) / nanoseconds_per_hour,
+        count_of(static_cast<std::uint64_t>(total.acked), "acknowledged message"))});
+    std::vector<std::pair<std::string, ChunkResult>> sorted{std::from_range, summary.scenarios};
     std::ranges::stable_sort(sorted, std::greater{}, [](const auto& one) {
         return std::pair{one.second.failed, one.second.seeds};
     });
     Document::Rows rows;
-    for (const auto& [name, counts] : sorted) {
-        rows.push_back({name, std::to_string(counts.seeds), std::to_string(counts.failed)});
+    for (const auto& [name, sums] : sorted) {
+        rows.push_back({name, std::to_string(sums.seeds), std::to_string(sums.failed)});
     }
-    constexpr std::ptrdiff_t open_max = 10;
-    auto const rest = rows.begin() + std::min(std::ssize(rows), open_max);
-    document.table({"scenario", "runs", "failed"}, {rows.begin(), rest});
-    if (rest != rows.end()) {
-        document.begin_fold(fmt::format("The other {}", rows.end() - rest));
-        document.table({"scenario", "runs", "failed"}, {rest, rows.end()});
-        document.end_fold();
-    }
+    document.short_table({"scenario", "runs", "failed"}, rows);
     document.paragraph({"Campaign seed ",
                         {Style::code, fmt::format("{:#x}", summary.manifest.campaign_seed)},
                         ", hash of the sources ",
@@ -129,13 +142,15 @@ void write_scenarios(Document& document, const Summary& summary) {
 }
 
 std::string written(Document document, const Summary& summary) {
-    write_verdict(document, summary);
+    bool const is_red = summary.is_red();
+    document.title(is_red ? Document::Tone::bad : Document::Tone::good, is_red ? "Red" : "Green",
+                   verdict_sentence(summary));
+    document.list(first_of(problem_items(summary)));
     write_bugs(document, summary);
-    if (summary.comparison) {
-        write_comparison(document, summary);
-    }
+    write_changes(document, summary);
     write_discovery(document, summary);
     write_coverage(document, summary);
+    write_evidence(document, summary);
     write_scenarios(document, summary);
     return document.finish();
 }
@@ -149,6 +164,32 @@ std::string campaign_page(const Summary& summary, const std::string& link_base) 
 std::string summary_markdown(const Summary& summary) {
     constexpr std::size_t bytes_max = 900'000;  // GitHub rejects a step summary above 1024 KiB
     return written(Document{Document::Markdown{bytes_max}}, summary);
+}
+
+std::string closing_text(const Summary& summary, std::string_view folder) {
+    Document document{Document::Text{.shows_folds = false}};
+    const ChunkResult& total = summary.total;
+    document.paragraph(
+        {total.seeds == 0 && !summary.canaries.empty()
+             ? "only canaries ran"
+             : fmt::format("{} seeds in {} chunks: {} pass, {} fail, {} void, {} inconclusive",
+                           total.seeds, summary.chunks, total.passed, total.failed, total.voided,
+                           total.inconclusive)});
+    // Report unused checks only from this many seeds on, since fewer seeds may miss some by chance.
+    constexpr std::uint64_t seeds_for_checks = 50;
+    std::vector<std::string> const never = never_made(total.checks);
+    if (total.seeds >= seeds_for_checks && !never.empty()) {
+        document.paragraph({fmt::format("checks never made: {}", fmt::join(never, " "))});
+    }
+    write_evidence(document, summary);
+    write_blocks(document, summary, folder);
+    write_changes(document, summary);
+    if (std::vector<Pieces> const problems = problem_items(summary); !problems.empty()) {
+        document.paragraph({"Problems:"});
+        document.list(problems);
+    }
+    document.fact(summary.is_red() ? "red:" : "green:", {verdict_sentence(summary)});
+    return document.finish();
 }
 
 }  // namespace brokersim::reports

@@ -39,7 +39,9 @@ std::string bug_counts(const Summary& summary, bool are_tolerated) {
 
 void add_unplayed(const Summary& summary, std::vector<std::string>& lines) {
     const Manifest& manifest = summary.manifest;
-    if (!summary.has_planted_bugs() && summary.red_bugs() == 0 && manifest.plays_broker()) {
+    bool const has_planted_bug = std::ranges::any_of(
+        summary.canaries, [](const ChunkResult& canary) { return !canary.mutant.empty(); });
+    if (!has_planted_bug && summary.red_bugs() == 0 && manifest.plays_broker()) {
         lines.emplace_back("no planted bug ran, so a pass proves little");
     }
     if (manifest.not_built > 0) {
@@ -83,17 +85,19 @@ std::string stamp_words(const CampaignStamp& stamp) {
 std::string verdict_sentence(const Summary& summary) {
     std::string const red = bug_counts(summary, false);
     std::string const tolerated = bug_counts(summary, true);
-    std::string text = fmt::format("{} in {} of {}{} ({})",
-                                   !red.empty()        ? red
-                                   : tolerated.empty() ? "no bug"
-                                                       : "no new bug",
-                                   count_of(summary.seeds, "run"), stamp_words(summary.stamp()),
-                                   summary.manifest.dirty ? ", with local changes" : "",
-                                   processor_time(summary.cpu_ns));
+    std::string text = fmt::format(
+        "{} in {} of {}{} ({})",
+        !red.empty()        ? red
+        : tolerated.empty() ? "no bug"
+                            : "no new bug",
+        count_of(summary.total.seeds, "run"), stamp_words(summary.stamp()),
+        summary.manifest.dirty ? ", with local changes" : "", processor_time(summary.cpu_ns));
     text += tolerated.empty() ? "" : ", besides " + tolerated;
-    if (red.empty() && !problems_of(summary).empty()) {
-        text += summary.is_incomplete() ? ", but the campaign is incomplete"
-                                        : ", but the campaign has a problem";
+    if (std::vector<Problem> const problems = problems_of(summary);
+        red.empty() && !problems.empty()) {
+        text += std::ranges::contains(problems, Problem::Kind::incomplete, &Problem::kind)
+                    ? ", but the campaign is incomplete"
+                    : ", but the campaign has a problem";
     }
     return text + ".";
 }
@@ -132,27 +136,22 @@ std::vector<std::string> caveats_of(const Summary& summary) {
     if (!summary.manifest.note.empty()) {
         lines.push_back(summary.manifest.note);
     }
-    if (summary.never_sent > 0) {
+    if (summary.sampled.never_sent > 0) {
         lines.push_back(fmt::format(
             "runs ended before their producers got to {} of {} planned messages, which is no loss",
-            summary.never_sent, summary.asked));
+            summary.sampled.never_sent, summary.sampled.asked));
     }
-    if (summary.lost_legally > 0) {
-        lines.push_back(count_of(summary.lost_legally, "message") +
+    if (summary.total.lost_legally > 0) {
+        lines.push_back(count_of(summary.total.lost_legally, "message") +
                         " lost legally: acks below all, or damage beyond the budget, excuse that");
     }
-    for (const std::string& scenario : summary.excused) {
-        lines.push_back("proves little: " + excused_text(scenario));
-    }
     add_unplayed(summary, lines);
-    for (const std::string& weak : summary.weak_faults) {
-        lines.push_back("proves little: " + weak);
+    if (summary.torn > 0) {
+        lines.push_back(fmt::format("{} torn lines were ignored", summary.torn));
     }
-    for (const std::string& never : summary.never_reached) {
-        lines.push_back("proves little: never reached " + never);
-    }
-    if (summary.never_searched) {
-        lines.push_back(fmt::format("proves little: {}", never_searched_text));
+    for (const Trouble& trouble : summary.troubles) {
+        lines.push_back(fmt::format("trouble of the machine: {} at seed {:#x} of {}", trouble.what,
+                                    trouble.seed, trouble.scenario));
     }
     return lines;
 }
@@ -169,7 +168,7 @@ std::vector<std::string> unseen_known_of(const Summary& summary) {
     for (const std::string& absent : summary.not_seen) {
         lines.push_back(fmt::format(
             "known, not seen in {} seeds: {} (only {} seeds would tell that it is fixed)",
-            summary.seeds, absent, seeds_for_fixed));
+            summary.total.seeds, absent, seeds_for_fixed));
     }
     return lines;
 }

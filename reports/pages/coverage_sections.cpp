@@ -1,7 +1,6 @@
 // Puts the counts of probes, lines, rules, faults and planted bugs into words.
 #include "reports/pages/coverage_sections.h"
 
-#include "broker_core/base/append_text.h"
 #include "broker_core/base/probes.h"
 #include "reports/pages/campaign_words.h"
 #include "reports/terms/rules.h"
@@ -10,7 +9,6 @@
 
 #include <algorithm>
 #include <cmath>
-#include <span>
 
 namespace brokersim::reports {
 namespace {
@@ -19,35 +17,6 @@ using Style = Piece::Style;
 
 double as_seconds(std::int64_t ns) {
     return static_cast<double>(ns) / 1e9;
-}
-
-std::string function_lines(std::span<const UntestedFunction> functions, std::string_view indent) {
-    std::string text;
-    for (const UntestedFunction& function : functions) {
-        broker::append_text(text, "{}{}\n", indent, text_of(function));
-    }
-    return text;
-}
-
-std::string reached_sentence(const Untested& untested) {
-    return fmt::format(
-        "runs reached {} of {} lines at which the broker branches{}; {} functions were never "
-        "entered",
-        untested.reached, untested.lines,
-        untested.curve.empty() ? ""
-                               : fmt::format(", the last new one after {:.1f} s",
-                                             as_seconds(untested.curve.back().elapsed_ns)),
-        std::ranges::count(untested.functions, false, &UntestedFunction::is_entered));
-}
-
-std::string changed_sentence(const Untested& untested) {
-    std::size_t missed = 0;
-    for (const UntestedFunction& function : untested.changed_functions) {
-        missed += function.lines.size();
-    }
-    return missed == 0
-               ? fmt::format("runs reached all {} changed lines", untested.changed)
-               : fmt::format("no run reached {} of {} changed lines", missed, untested.changed);
 }
 
 Curve curve_of(const Discovery& discovery, std::uint64_t runs, std::string name) {
@@ -98,8 +67,8 @@ Pieces outlook_of(const Summary& summary) {
 
 /// A bound for the bugs that the campaign has missed; empty if its runs are no fair sample.
 std::string bound_sentence(const Summary& summary) {
-    std::uint64_t const sampled = summary.passed - summary.searched.passed;
-    if (summary.failed * 10 > summary.seeds) {
+    std::uint64_t const sampled = summary.sampled.passed;
+    if (summary.total.failed * 10 > summary.total.seeds) {
         return " Fix the bugs above first: a run that one bug fails rarely shows another.";
     }
     constexpr std::uint64_t rule_of_three = 3;
@@ -121,34 +90,45 @@ void write_probes(Document& document, const Summary& summary) {
     for (const std::string& probe : summary.probes_missed) {
         items.push_back(probe_pieces(summary, probe));
     }
-    constexpr std::ptrdiff_t open_max = 8;
-    auto const rest = items.begin() + std::min(std::ssize(items), open_max);
-    document.list(std::vector(items.begin(), rest));
-    if (rest != items.end()) {
-        document.begin_fold(fmt::format("The other {}", items.end() - rest));
-        document.list(std::vector(rest, items.end()));
-        document.end_fold();
-    }
+    document.short_list(items);
 }
 
 void write_lines(Document& document, const Untested& untested) {
+    std::size_t missed = 0;
+    std::vector<Pieces> changed;
+    for (const UntestedFunction& function : untested.changed_functions) {
+        missed += function.lines.size();
+        changed.push_back({{Style::code, text_of(function)}});
+    }
     if (untested.changed > 0) {
-        document.paragraph(
-            {{Style::bold, "Changed code:"}, " " + changed_sentence(untested) + "."});
+        document.fact(
+            "Changed code:",
+            {missed == 0 ? fmt::format("runs reached all {} changed lines.", untested.changed)
+                         : fmt::format("no run reached {} of {} changed lines.", missed,
+                                       untested.changed)});
+        document.short_list(changed);
     }
-    if (!untested.changed_functions.empty()) {
-        document.code("", function_lines(untested.changed_functions, ""));
+    document.paragraph({fmt::format(
+        "The runs reached {} of {} lines at which the broker branches{}; {} functions were never "
+        "entered.",
+        untested.reached, untested.lines,
+        untested.curve.empty() ? ""
+                               : fmt::format(", the last new one after {:.1f} s",
+                                             as_seconds(untested.curve.back().elapsed_ns)),
+        std::ranges::count(untested.functions, false, &UntestedFunction::is_entered))});
+    std::string unreached;
+    for (const UntestedFunction& function : untested.functions) {
+        unreached += text_of(function) + "\n";
     }
-    document.paragraph({"The " + reached_sentence(untested) + "."});
     document.begin_fold("Lines that no run reached");
-    document.code("", function_lines(untested.functions, ""));
+    document.code("", unreached);
     document.end_fold();
 }
 
 void write_rules(Document& document, const Summary& summary) {
     std::vector<Pieces> never;
     Document::Rows rows;
-    for (const CheckCount& check : summary.checks) {
+    for (const CheckCount& check : summary.total.checks) {
         std::string const sentence = sentence_of_rule(check.id);
         rows.push_back({check.id, std::to_string(check.times),
                         sentence.empty() ? "A stage of the produce path ran." : sentence});
@@ -171,7 +151,7 @@ void write_rules(Document& document, const Summary& summary) {
 void write_faults(Document& document, const Summary& summary) {
     Document::Rows rows;
     std::uint64_t effective = 0;
-    for (const auto& [kind, sums] : summary.faults) {
+    for (const auto& [kind, sums] : summary.sampled.faults) {
         effective += sums.elements.effective;
         rows.push_back({kind, std::to_string(sums.elements.scheduled),
                         std::to_string(sums.elements.effective), std::to_string(sums.seeds),
@@ -188,19 +168,19 @@ void write_faults(Document& document, const Summary& summary) {
 
 void write_canaries(Document& document, const Summary& summary) {
     Document::Rows rows;
-    for (const Canary& canary : summary.canaries) {
+    std::size_t found = 0;
+    for (const ChunkResult& canary : summary.canaries) {
+        found += canary.expected > 0 ? 1U : 0U;
         rows.push_back(
             {canary.scenario, canary.mutant.empty() ? "must not pass" : canary.mutant,
              std::to_string(canary.seeds),
-             canary.is_found() ? fmt::format("found in {}", canary.found) : "NOT FOUND"});
+             canary.expected > 0 ? fmt::format("found in {}", canary.expected) : "NOT FOUND",
+             fmt::to_string(fmt::join(summary.signatures_of(canary), " "))});
     }
     document.paragraph({fmt::format(
         "As a test of the checks, {} had to fail, most because a bug was planted; {} did.",
-        count_of(rows.size(), "scenario"),
-        std::ranges::count_if(summary.canaries, &Canary::is_found))});
-    document.begin_fold("These scenarios");
-    document.table({"scenario", "planted bug", "runs", "result"}, rows);
-    document.end_fold();
+        count_of(rows.size(), "scenario"), found)});
+    document.short_table({"scenario", "planted bug", "runs", "result", "signatures"}, rows);
 }
 
 }  // namespace
@@ -219,7 +199,7 @@ Pieces probe_pieces(const Summary& summary, const std::string& probe) {
 }
 
 void write_discovery(Document& document, const Summary& summary) {
-    if (summary.seeds == 0) {
+    if (summary.total.seeds == 0) {
         return;
     }
     document.heading("Would a longer campaign find more?");
@@ -227,11 +207,11 @@ void write_discovery(Document& document, const Summary& summary) {
     outlook.emplace_back(bound_sentence(summary));
     document.paragraph(outlook);
     if (summary.manifest.plays_broker()) {
-        document.curve(
-            curve_of(summary.probe_discovery, summary.seeds, "situations of the broker reached"));
+        document.curve(curve_of(summary.probe_discovery, summary.total.seeds,
+                                "situations of the broker reached"));
     }
     if (!summary.bugs.empty()) {
-        document.curve(curve_of(summary.bug_discovery, summary.seeds, "bugs found"));
+        document.curve(curve_of(summary.bug_discovery, summary.total.seeds, "bugs found"));
     }
     if (!summary.untested.curve.empty()) {
         Curve lines{"seconds", "lines of the broker reached", {{0, 0}}};
@@ -252,13 +232,16 @@ void write_coverage(Document& document, const Summary& summary) {
     if (summary.manifest.plays_broker()) {
         write_probes(document, summary);
     }
-    if (summary.untested.lines > 0) {
-        write_lines(document, summary.untested);
-    }
-    if (!summary.checks.empty()) {
+    if (!summary.total.checks.empty()) {
         write_rules(document, summary);
     }
     write_faults(document, summary);
+}
+
+void write_evidence(Document& document, const Summary& summary) {
+    if (summary.untested.lines > 0) {
+        write_lines(document, summary.untested);
+    }
     if (!summary.canaries.empty()) {
         write_canaries(document, summary);
     }
@@ -270,20 +253,6 @@ void write_coverage(Document& document, const Summary& summary) {
         document.paragraph({"Limits of this campaign:"});
         document.list(caveats);
     }
-}
-
-std::string untested_lines(const Untested& untested) {
-    constexpr std::size_t shown_max = 10;
-    if (untested.lines == 0) {
-        return "";
-    }
-    std::string text = reached_sentence(untested) + "\n";
-    if (untested.changed > 0) {
-        std::span const functions{untested.changed_functions};
-        text += changed_sentence(untested) + "\n" +
-                function_lines(functions.first(std::min(functions.size(), shown_max)), "  ");
-    }
-    return text;
 }
 
 }  // namespace brokersim::reports

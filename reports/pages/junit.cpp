@@ -65,10 +65,11 @@ std::string more_text(const SummaryBug& bug) {
     constexpr std::size_t listed_max = 20;
     const SeedResult& example = bug.example();
     std::vector<std::string> more;
-    for (const auto& [scenario, seed] : bug.seeds) {
-        if (scenario != example.scenario || seed != example.seed) {
-            more.push_back(fmt::format("{:#x}{}", seed,
-                                       scenario == example.scenario ? "" : " of " + scenario));
+    for (const SeedResult* const other : bug.failures()) {
+        bool const is_of_same = other->scenario == example.scenario;
+        if (!is_of_same || other->seed != example.seed) {
+            more.push_back(
+                fmt::format("{:#x}{}", other->seed, is_of_same ? "" : " of " + other->scenario));
         }
     }
     if (more.empty()) {
@@ -98,22 +99,24 @@ void add_bug(Suite& suite, const Summary& summary, const SummaryBug& bug) {
             escape_xml(seed.summary), escape_xml(more_text(bug)),
             escape_xml(known_entry(summary, bug)));
     }
+    std::int64_t wall_ns = 0;
+    for (const SeedResult* const failure : bug.failures()) {
+        wall_ns += failure->wall_ns;
+    }
     suite.add(bug.name(), bug.is_tolerated() ? Suite::State::skipped : Suite::State::failed,
-              bug.wall_ns, inside + "\n  ");
+              wall_ns, inside + "\n  ");
 }
 
 /// The suite of each scenario has one case. Its failures stand in the suite of the bugs.
-std::string scenario_suites(const Summary& summary, const Merge& merge) {
-    std::map<std::string, ChunkResult> totals;
-    for (const auto& [number, chunk] : merge.chunks()) {
-        ChunkResult& total = totals[chunk.scenario];
-        total.expected += chunk.expected;
-        total.lost_legally += chunk.lost_legally;
-        total.wall_ns += chunk.wall_ns;
+std::string scenario_suites(const Summary& summary) {
+    std::map<std::string, ChunkResult> totals = summary.scenarios;
+    for (const ChunkResult& canary : summary.canaries) {
+        totals[canary.scenario].add(canary);
     }
+    std::map<std::string, std::uint64_t> in_bugs;  // failed seeds, without the expected ones
     for (const SummaryBug& bug : summary.bugs) {
         for (const auto& [scenario, rate] : bug.record.rates) {
-            totals[scenario].failed += rate.failed;
+            in_bugs[scenario] += rate.failed;
         }
     }
     std::string xml;
@@ -121,12 +124,12 @@ std::string scenario_suites(const Summary& summary, const Merge& merge) {
         std::string inside = fmt::format(
             "<properties>{}{}</properties>", property("seeds_held", std::to_string(total.expected)),
             property("lost_legally", std::to_string(total.lost_legally)));
-        if (total.failed > 0) {
+        if (in_bugs[name] > 0) {
             broker::append_text(inside, R"(<skipped message="{} failed: see the suite bugs"/>)",
-                                count_of(total.failed, "seed"));
+                                count_of(in_bugs[name], "seed"));
         }
         Suite suite{name};
-        suite.add("seeds", total.failed > 0 ? Suite::State::skipped : Suite::State::passed,
+        suite.add("seeds", in_bugs[name] > 0 ? Suite::State::skipped : Suite::State::passed,
                   total.wall_ns, inside);
         xml += suite.xml();
     }
@@ -135,7 +138,7 @@ std::string scenario_suites(const Summary& summary, const Merge& merge) {
 
 }  // namespace
 
-std::string junit_xml(const Summary& summary, const Merge& merge) {
+std::string junit_xml(const Summary& summary) {
     Suite bugs{"bugs"};
     for (const SummaryBug& bug : summary.bugs) {
         add_bug(bugs, summary, bug);
@@ -146,7 +149,7 @@ std::string junit_xml(const Summary& summary, const Merge& merge) {
                      fmt::format(R"(<failure message="{}"/>)", escape_xml(problem.text)));
     }
     return "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites name=\"brokersim\">\n" +
-           scenario_suites(summary, merge) + bugs.xml() + problems.xml() + "</testsuites>\n";
+           scenario_suites(summary) + bugs.xml() + problems.xml() + "</testsuites>\n";
 }
 
 }  // namespace brokersim::reports

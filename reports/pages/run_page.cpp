@@ -158,10 +158,10 @@ void write_identity(Document& document, const RunPage& page) {
                      fmt::to_string(fmt::join(repro.violated, ", ")), repro.signature,
                      seconds_text(repro.virtual_ns), std::to_string(repro.events), hash,
                      repro.source + (repro.dirty ? " with local changes" : "")}});
-    auto const command = [&](std::string does, std::string_view verb,
+    auto const command = [&](const std::string& does, std::string_view verb,
                              std::string_view options = "") {
-        document.paragraph({std::move(does)});
-        document.code("sh", fmt::format("{} {} {}{}", program_call(), verb, page.subject, options));
+        document.command(does,
+                         fmt::format("{} {} {}{}", program_call(), verb, page.subject, options));
     };
     document.heading("Commands");
     command("repeat the run; the same run has the trace hash " + hash, "replay", " --log short");

@@ -31,9 +31,7 @@ Symptoms shown_by(const SeedResult& failure) {
 /// Forms bugs from first symptoms. A bug is the number of its most frequent one.
 class Clusters {
 public:
-    Clusters(const std::vector<const SeedResult*>& failures,
-             const std::map<std::string, std::uint64_t>& runs)
-        : runs_{runs} {
+    Clusters(const std::vector<const SeedResult*>& failures, const RunCounts& runs) : runs_{runs} {
         for (const SeedResult* const seed : failures) {
             const Run& run =
                 all_.emplace_back(Run{seed->scenario, first_symptom(*seed), shown_by(*seed)});
@@ -113,7 +111,7 @@ private:
         return chance < chance_max;
     }
 
-    const std::map<std::string, std::uint64_t>& runs_;
+    const RunCounts& runs_;
     std::deque<Run> all_;
     std::map<std::string, std::vector<const Run*>> beginning_;  // by first symptom
     std::map<std::string, std::vector<const Run*>> showing_;    // by symptom
@@ -145,7 +143,7 @@ std::string_view rule_of_symptom(std::string_view symptom) {
 }
 
 std::map<std::string, std::string> bugs_of(const std::vector<const SeedResult*>& failures,
-                                           const std::map<std::string, std::uint64_t>& runs) {
+                                           const RunCounts& runs) {
     return Clusters{failures, runs}.names();
 }
 

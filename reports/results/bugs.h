@@ -34,10 +34,13 @@ std::vector<std::string> later_symptoms(const SeedResult& failure);
 /// "R9" of "R9.vote". The checks of the broker and the budgets of L8 each count as a rule.
 std::string_view rule_of_symptom(std::string_view symptom);
 
+/// The runs of each scenario, those that passed included.
+using RunCounts = std::map<std::string, std::uint64_t>;
+
 /// Maps each first symptom to the name of its bug, which is that bug's most frequent first symptom.
-/// The order of the failures does not matter. runs: by scenario, those that passed included.
+/// The order of the failures does not matter.
 std::map<std::string, std::string> bugs_of(const std::vector<const SeedResult*>& failures,
-                                           const std::map<std::string, std::uint64_t>& runs);
+                                           const RunCounts& runs);
 
 /// Identifies a bug across campaigns. Both lists are sorted.
 struct BugMarks {

@@ -5,16 +5,6 @@
 
 namespace brokersim::reports {
 
-std::set<std::string> canary_hashes(const Manifest& manifest) {
-    std::set<std::string> hashes;
-    for (const CampaignScenario& one : manifest.scenarios) {
-        if (one.is_canary()) {
-            hashes.insert(one.hash);
-        }
-    }
-    return hashes;
-}
-
 void members(StoredMembers& json, CampaignScenario& one) {
     json.required("name", one.name);
     json.required("path", one.path);

@@ -5,7 +5,6 @@
 #include <cstdint>
 #include <expected>
 #include <optional>
-#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -40,6 +39,8 @@ struct CampaignScenario {
     [[nodiscard]] bool is_canary() const {
         return !mutant.empty() || expects == "voids" || expects.starts_with("violates ");
     }
+    /// Its weight in the search for new bugs; 0: it takes no part.
+    [[nodiscard]] std::uint64_t search_weight() const { return drawn && !is_canary() ? weight : 0; }
     friend bool operator==(const CampaignScenario&, const CampaignScenario&) = default;
 };
 
@@ -79,8 +80,6 @@ struct Manifest {
         return scenarios.empty() || std::ranges::contains(scenarios, "", &CampaignScenario::system);
     }
 };
-/// Hashes of the scenarios that must not pass.
-std::set<std::string> canary_hashes(const Manifest& manifest);
 std::string to_json(const Manifest& manifest);
 std::expected<Manifest, std::string> parse_manifest(std::string_view json);
 

@@ -1,7 +1,7 @@
 // Adds result files, and sorts the results.
 #include "reports/results/merge.h"
 
-#include "reports/results/bugs.h"
+#include "reports/results/stored_members.h"
 
 #include <fmt/core.h>
 
@@ -11,7 +11,34 @@
 namespace brokersim::reports {
 namespace {
 
-constexpr std::size_t shortest_max = 4;
+using Json = nlohmann::ordered_json;
+
+ReachedCode code_of(const Json& json) {
+    ReachedCode code;
+    for (const auto& [file, functions] : json.at("lines").items()) {
+        for (const auto& [function, lines] : functions.items()) {
+            for (std::uint32_t const line : lines.get<std::vector<std::uint32_t>>()) {
+                code[{file, line}].function = function;
+            }
+        }
+    }
+    for (const auto& [file, lines] : json.at("changed").items()) {
+        for (std::uint32_t const line : lines.get<std::vector<std::uint32_t>>()) {
+            code[{file, line}].is_changed = true;
+        }
+    }
+    return code;
+}
+
+ReachedCode reached_of(const Json& json) {
+    ReachedCode code;
+    for (const auto& [file, lines] : json.at("lines").items()) {
+        for (std::uint32_t const line : lines.get<std::vector<std::uint32_t>>()) {
+            code[{file, line}].reached_ns = json.at("elapsed_ns").get<std::int64_t>();
+        }
+    }
+    return code;
+}
 
 }  // namespace
 
@@ -28,16 +55,16 @@ void Merge::add_file(std::string_view name, std::string_view text) {
         if (line.find_first_not_of(" \t") == std::string_view::npos) {
             continue;
         }
-        ResultLine const result = parse_result_line(line);
-        if (result.type == "start" && !add_start(result)) {
+        ending.clear();
+        Line const read = add_line(line, ending);
+        if (read == Line::foreign) {
             refused_.push_back(
                 fmt::format("{}: belongs to other sources or another campaign", name));
             return;
         }
-        ending = result.reason;
-        if (result.type.empty() && last) {
+        if (read == Line::unreadable && last) {
             ++torn_;
-        } else if (!add_line(result)) {
+        } else if (read != Line::added) {
             refused_.push_back(fmt::format(
                 "{}:{}: the line is damaged: delete it, and `campaign --resume` runs its chunk "
                 "again",
@@ -47,32 +74,40 @@ void Merge::add_file(std::string_view name, std::string_view text) {
     endings_[std::string{name}] = ending;
 }
 
-bool Merge::add_line(const ResultLine& line) {
-    if (line.type == "chunk") {
-        const ChunkResult& chunk = line.chunk;
+Merge::Line Merge::add_line(std::string_view line, std::string& ending) try {
+    Json const json = parse_json(line).value_or(nullptr);
+    std::string const type = json.at("v") == 1 ? json.at("type").get<std::string>() : "";
+    if (type == "chunk") {
+        ChunkResult const chunk = StoredMembers::read<ChunkResult>(json).value();
         if (chunk.seeds != chunk.passed + chunk.failed + chunk.voided + chunk.inconclusive) {
-            return false;
+            return Line::contradictory;
         }
         add_chunk(chunk);
-    } else if (line.type == "seed") {
-        add_seed(line.seed);
-    } else if (line.type == "recheck") {
-        add_recheck(line.recheck);
-    } else if (line.type == "trouble") {
-        add_trouble(line.trouble);
-    } else if (line.type == "pin") {
-        add_pin(pins_, line.pin);
+    } else if (type == "seed") {
+        add_seed(StoredMembers::read<SeedResult>(json).value());
+    } else if (type == "recheck") {
+        add_recheck(StoredMembers::read<Recheck>(json).value());
+    } else if (type == "trouble") {
+        add_trouble(StoredMembers::read<Trouble>(json).value());
+    } else if (type == "pin") {
+        add_pin(pins_, StoredMembers::read<PinResult>(json).value());
+    } else if (type == "code" || type == "reached") {
+        add_code(code_, type == "code" ? code_of(json) : reached_of(json));
+    } else if (type == "start") {
+        std::string const campaign = json.at("source").get<std::string>() + " " +
+                                     json.at("campaign_seed").get<std::string>();
+        campaign_ = campaign_.empty() ? campaign : campaign_;
+        return campaign == campaign_ ? Line::added : Line::foreign;
+    } else if (type == "end") {
+        json.at("reason").get_to(ending);
+    } else {
+        return Line::unreadable;
     }
-    add_code(code_, line.code);
-    return !line.type.empty();
-}
-
-bool Merge::add_start(const ResultLine& start) {
-    if (source_.empty()) {
-        source_ = start.source;
-        campaign_ = start.campaign_seed;
-    }
-    return start.source == source_ && start.campaign_seed == campaign_;
+    return Line::added;
+} catch (const Json::exception&) {
+    return Line::unreadable;
+} catch (const std::bad_expected_access<std::string>&) {
+    return Line::unreadable;
 }
 
 void Merge::add_trouble(const Trouble& trouble) {
@@ -177,47 +212,6 @@ std::vector<const ChunkResult*> Merge::chunks_without_finding() const {
         }
     }
     return chunks;
-}
-
-std::string title_of(const SignatureRow& row) {
-    return row.shares_signature ? row.signature + ", " + row.symptom : row.signature;
-}
-
-void keep_if_short(std::vector<SeedResult>& shortest, SeedResult seed) {
-    shortest.push_back(std::move(seed));
-    std::sort(shortest.begin(), shortest.end(), [](const SeedResult& a, const SeedResult& b) {
-        return a.events != b.events ? a.events < b.events : a.seed < b.seed;
-    });
-    if (shortest.size() > shortest_max) {
-        shortest.pop_back();
-    }
-}
-
-std::vector<SignatureRow> signature_rows(std::vector<SeedResult> seeds) {
-    std::map<std::pair<std::string, std::string>, SignatureRow> rows;
-    for (SeedResult& seed : seeds) {
-        if (!is_finding(seed)) {
-            continue;
-        }
-        std::string const symptom = first_symptom(seed);
-        SignatureRow& row = rows[{seed.signature, symptom}];
-        row.planted = (row.seeds == 0 || row.planted) && !seed.mutant.empty();
-        row.signature = seed.signature;
-        row.symptom = symptom;
-        ++row.seeds;
-        keep_if_short(row.shortest, std::move(seed));
-    }
-    std::vector<SignatureRow> list;
-    for (auto& [key, row] : rows) {
-        if (!list.empty() && list.back().signature == row.signature) {
-            list.back().shares_signature = row.shares_signature = true;
-        }
-        list.push_back(std::move(row));
-    }
-    std::stable_sort(list.begin(), list.end(), [](const SignatureRow& a, const SignatureRow& b) {
-        return a.planted != b.planted ? !a.planted : a.seeds > b.seeds;
-    });
-    return list;
 }
 
 std::string Merge::lines() const {

@@ -30,26 +30,6 @@ namespace brokersim::reports {
     return seed.trace_hash == 0 || seed.signature.find("/hang.wall_limit/") != std::string::npos;
 }
 
-/// All seeds with the same signature and the same first symptom: two bugs may share a signature.
-/// Seeds with a planted bug are not divided by symptoms.
-struct SignatureRow {
-    std::string signature;
-    std::string symptom;   // first_symptom() of bugs.h
-    bool planted = false;  // found only in scenarios that plant a bug and expect it
-    std::uint64_t seeds = 0;
-    /// The shortest runs, at most four, sorted by event count, then seed.
-    std::vector<SeedResult> shortest;
-    bool shares_signature = false;  // another row has the same signature and a different symptom
-};
-/// The row's signature, plus its symptom if another row shares the signature: "R7/x/none, R7.y".
-std::string title_of(const SignatureRow& row);
-
-/// The rows of the findings among these seeds, most seeds first.
-std::vector<SignatureRow> signature_rows(std::vector<SeedResult> seeds);
-
-/// Adds a seed to SignatureRow::shortest, keeping only the four shortest runs.
-void keep_if_short(std::vector<SeedResult>& shortest, SeedResult seed);
-
 class Merge {
 public:
     /// Adds a whole file. Rejects damaged lines, and files from other sources or another campaign,
@@ -60,7 +40,6 @@ public:
     [[nodiscard]] const std::map<std::uint64_t, ChunkResult>& chunks() const { return chunks_; }
     /// The seeds that did not pass, from complete chunks.
     [[nodiscard]] std::vector<SeedResult> seeds() const;
-    [[nodiscard]] std::vector<SignatureRow> signatures() const { return signature_rows(seeds()); }
     [[nodiscard]] const std::map<std::uint64_t, Recheck>& rechecks() const { return rechecks_; }
     [[nodiscard]] const std::vector<Trouble>& troubles() const { return troubles_; }
     /// The worst replay result of each pinned failure, by path.
@@ -85,17 +64,18 @@ public:
 private:
     using SeedKey = std::pair<std::uint64_t, std::string>;  // (SeedResult::k, scenario hash)
 
-    /// Returns false if the line is damaged.
-    bool add_line(const ResultLine& line);
-    /// Returns false if the file belongs to other sources or another campaign.
-    bool add_start(const ResultLine& start);
+    /// foreign: it starts a file of other sources or another campaign. contradictory: its counts do
+    /// not add up.
+    enum class Line : std::uint8_t { added, foreign, unreadable, contradictory };
+
+    /// ending: gets the reason of an "end" line.
+    Line add_line(std::string_view line, std::string& ending);
     void add_trouble(const Trouble& trouble);
     void add_recheck(const Recheck& recheck);
     void add_chunk(const ChunkResult& chunk);
     void add_seed(const SeedResult& seed);
 
-    std::string source_;
-    std::string campaign_;
+    std::string campaign_;  // its sources and seed, by the first "start" line
     std::map<std::uint64_t, ChunkResult> chunks_;
     std::map<SeedKey, SeedResult> seeds_;
     std::map<std::uint64_t, Recheck> rechecks_;

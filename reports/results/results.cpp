@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <array>
 #include <tuple>
+#include <utility>
 
 namespace brokersim::reports {
 namespace {
@@ -14,10 +15,6 @@ namespace {
 constexpr std::array pin_outcomes = {"ok", "stale", "failed", "differs"};
 
 using Json = nlohmann::ordered_json;
-
-Json head(std::string_view type) {
-    return Json{{"v", 1}, {"type", std::string{type}}};
-}
 
 /// Merges numbers into an ascending list without duplicates.
 void add_all(std::vector<std::uint32_t>& list, const std::vector<std::uint32_t>& numbers) {
@@ -29,42 +26,26 @@ void add_all(std::vector<std::uint32_t>& list, const std::vector<std::uint32_t>&
     }
 }
 
+void count_probe(ChunkResult& chunk, std::uint32_t probe, std::uint64_t seeds) {
+    auto const at = std::ranges::lower_bound(chunk.probes, probe);
+    auto const count = chunk.probe_seeds.begin() + (at - chunk.probes.begin());
+    if (at != chunk.probes.end() && *at == probe) {
+        *count += seeds;
+    } else {
+        chunk.probes.insert(at, probe);
+        chunk.probe_seeds.insert(count, seeds);
+    }
+}
+
 /// wall: whether the line has the real times, which differ between equal runs.
 template <class Result>
 std::string result_line(std::string_view type, const Result& result, bool wall = true) {
-    Json json = StoredMembers::write(result, head(type));
+    Json json = StoredMembers::write(result);
     if (!wall) {
         json.erase("wall_ns");
         json.erase("cpu_ns");
     }
-    return json_text(json);
-}
-
-ReachedCode code_of(const Json& json) {
-    ReachedCode code;
-    for (const auto& [file, functions] : json.at("lines").items()) {
-        for (const auto& [function, lines] : functions.items()) {
-            for (std::uint32_t const line : lines.get<std::vector<std::uint32_t>>()) {
-                code[{file, line}].function = function;
-            }
-        }
-    }
-    for (const auto& [file, lines] : json.at("changed").items()) {
-        for (std::uint32_t const line : lines.get<std::vector<std::uint32_t>>()) {
-            code[{file, line}].is_changed = true;
-        }
-    }
-    return code;
-}
-
-ReachedCode reached_of(const Json& json) {
-    ReachedCode code;
-    for (const auto& [file, lines] : json.at("lines").items()) {
-        for (std::uint32_t const line : lines.get<std::vector<std::uint32_t>>()) {
-            code[{file, line}].reached_ns = json.at("elapsed_ns").get<std::int64_t>();
-        }
-    }
-    return code;
+    return typed_line(type, json);
 }
 
 }  // namespace
@@ -86,11 +67,31 @@ void from_json(const Json& json, FaultSums& sums) {
     sums = {json.get<FaultTally>(), json.at(4), json.at(5), json.at(6)};
 }
 
-void counts_member(StoredMembers& json, const char* key, CheckCounts& checks) {
+std::string typed_line(std::string_view type, const Json& members) {
+    Json line = {{"v", 1}, {"type", type}};
+    line.update(members);
+    return json_text(line);
+}
+
+Json counts_json(const CheckCounts& counts) {
     Json by_id = Json::object();
-    for (const CheckCount& one : checks) {
+    for (const CheckCount& one : counts) {
         by_id[one.id] = one.times;
     }
+    return by_id;
+}
+
+Json fault_sums_json(const std::map<std::string, FaultSums>& faults) {
+    Json by_kind = Json::object();
+    for (const auto& [kind, sums] : faults) {
+        by_kind[kind] = {sums.elements.scheduled, sums.elements.fired, sums.elements.effective,
+                         sums.seeds, sums.seeds_effective};
+    }
+    return by_kind;
+}
+
+void counts_member(StoredMembers& json, const char* key, CheckCounts& checks) {
+    Json by_id = counts_json(checks);
     json.optional(key, by_id);
     if (json.is_reading()) {
         for (const auto& [id, times] : by_id.items()) {
@@ -192,15 +193,38 @@ void ChunkResult::add(const SeedResult& seed) {
     }
     cpu_ns += seed.cpu_ns;
     for (std::uint32_t const probe : seed.probes) {
-        auto const place = std::ranges::lower_bound(probes, probe) - probes.begin();
-        if (place == std::ssize(probes) || probes[static_cast<std::size_t>(place)] != probe) {
-            probes.insert(probes.begin() + place, probe);
-            probe_seeds.insert(probe_seeds.begin() + place, 0);
-        }
-        ++probe_seeds[static_cast<std::size_t>(place)];
+        count_probe(*this, probe, 1);
     }
     add_checks(checks, seed.checks);
     add_all(sometimes, seed.sometimes);
+}
+
+void ChunkResult::add(const ChunkResult& more) {
+    using Self = ChunkResult;
+    for (auto const count :
+         {&Self::seeds, &Self::passed, &Self::failed, &Self::voided, &Self::inconclusive,
+          &Self::expected, &Self::events, &Self::asked, &Self::never_sent, &Self::cut_off,
+          &Self::listed, &Self::lost_legally, &Self::excused}) {
+        this->*count += more.*count;
+    }
+    for (auto const count : {&Self::virtual_ns, &Self::wall_ns, &Self::cpu_ns, &Self::acked}) {
+        this->*count += more.*count;
+    }
+    for (const auto& [kind, sums] : more.faults) {
+        faults[kind].add(sums);
+    }
+    bool const is_counted = more.probe_seeds.size() == more.probes.size();
+    for (std::size_t i = 0; i < more.probes.size(); ++i) {
+        count_probe(*this, more.probes[i], is_counted ? more.probe_seeds[i] : 0);
+    }
+    add_checks(checks, more.checks);
+    add_all(sometimes, more.sometimes);
+}
+
+bool ChunkResult::is_canary(const Manifest& manifest) const {
+    return !mutant.empty() || std::ranges::any_of(manifest.scenarios, [this](const auto& one) {
+        return one.hash == scenario_hash && one.is_canary();
+    });
 }
 
 void members(StoredMembers& json, ChunkResult& chunk) {
@@ -268,101 +292,56 @@ void add_pin(std::map<std::string, PinResult>& pins, const PinResult& pin) {
     }
 }
 
+void members(StoredMembers& json, PinResult& pin) {
+    std::string outcome = pin_outcomes.at(std::to_underlying(pin.outcome));
+    json.required("path", pin.path);
+    json.required("outcome", outcome);
+    json.optional("text", pin.text);
+    if (auto const at = std::ranges::find(pin_outcomes, outcome); at == pin_outcomes.end()) {
+        json.refuse("outcome");
+    } else if (json.is_reading()) {
+        pin.outcome = static_cast<PinResult::Outcome>(at - pin_outcomes.begin());
+    }
+}
+
 std::string to_json(const PinResult& pin) {
-    Json json = head("pin");
-    json["path"] = pin.path;
-    json["outcome"] = pin_outcomes.at(static_cast<std::size_t>(pin.outcome));
-    json["text"] = pin.text;
-    return json_text(json);
+    return result_line("pin", pin);
 }
 
 std::string start_line(const Manifest& manifest, std::string_view host, std::int64_t pid,
                        std::uint32_t attempt) {
-    Json json = head("start");
-    json["campaign_seed"] = seed_text(manifest.campaign_seed);
-    json["shard"] = manifest.shard;
-    json["shards"] = manifest.shards;
-    json["attempt"] = attempt;
-    json["host"] = std::string{host};
-    json["pid"] = pid;
-    json["source"] = manifest.source;
-    json["build"] = manifest.build;
-    return json_text(json);
+    return typed_line("start", {{"campaign_seed", seed_text(manifest.campaign_seed)},
+                                {"shard", manifest.shard},
+                                {"shards", manifest.shards},
+                                {"attempt", attempt},
+                                {"host", host},
+                                {"pid", pid},
+                                {"source", manifest.source},
+                                {"build", manifest.build}});
 }
 
 std::string code_line(const ReachedCode& code) {
-    Json json = head("code");
-    json["lines"] = Json::object();
-    json["changed"] = Json::object();
+    Json lines = Json::object();
+    Json changed = Json::object();
     for (const auto& [at, line] : code) {
-        json["lines"][at.first][line.function].push_back(at.second);
+        lines[at.first][line.function].push_back(at.second);
         if (line.is_changed) {
-            json["changed"][at.first].push_back(at.second);
+            changed[at.first].push_back(at.second);
         }
     }
-    return json_text(json);
+    return typed_line("code", {{"lines", lines}, {"changed", changed}});
 }
 
 std::string reached_line(std::int64_t elapsed_ns, const std::vector<FileAndLine>& lines) {
-    Json json = head("reached");
-    json["elapsed_ns"] = elapsed_ns;
-    json["lines"] = Json::object();
+    Json by_file = Json::object();
     for (const auto& [file, line] : lines) {
-        json["lines"][file].push_back(line);
+        by_file[file].push_back(line);
     }
-    return json_text(json);
+    return typed_line("reached", {{"elapsed_ns", elapsed_ns}, {"lines", by_file}});
 }
 
 std::string end_line(std::string_view reason, std::uint64_t seeds) {
-    Json json = head("end");
-    json["reason"] = std::string{reason};
-    json["seeds"] = seeds;
-    return json_text(json);
-}
-
-ResultLine parse_result_line(std::string_view line) {
-    ResultLine result;
-    try {
-        Json const json = parse_json(line).value_or(nullptr);
-        if (json.at("v").get<int>() != 1) {
-            return result;
-        }
-        std::string const type = json.at("type").get<std::string>();
-        if (type == "seed") {
-            result.seed = StoredMembers::read<SeedResult>(json).value();
-        } else if (type == "chunk") {
-            result.chunk = StoredMembers::read<ChunkResult>(json).value();
-        } else if (type == "recheck") {
-            result.recheck = StoredMembers::read<Recheck>(json).value();
-        } else if (type == "trouble") {
-            result.trouble = StoredMembers::read<Trouble>(json).value();
-        } else if (type == "pin") {
-            auto const outcome = static_cast<std::size_t>(
-                std::ranges::find(pin_outcomes, json.at("outcome").get<std::string>()) -
-                pin_outcomes.begin());
-            if (outcome == pin_outcomes.size()) {
-                return result;
-            }
-            result.pin =
-                PinResult{json.at("path").get<std::string>(),
-                          static_cast<PinResult::Outcome>(outcome), json.value("text", "")};
-        } else if (type == "code" || type == "reached") {
-            result.code = type == "code" ? code_of(json) : reached_of(json);
-        } else if (type == "start") {
-            result.source = json.at("source").get<std::string>();
-            result.campaign_seed = json.at("campaign_seed").get<std::string>();
-        } else if (type == "end") {
-            result.reason = json.at("reason").get<std::string>();
-        } else {
-            return result;
-        }
-        result.type = type;
-    } catch (const Json::exception&) {
-        result = ResultLine{};
-    } catch (const std::bad_expected_access<std::string>&) {
-        result = ResultLine{};
-    }
-    return result;
+    return typed_line("end", {{"reason", reason}, {"seeds", seeds}});
 }
 
 }  // namespace brokersim::reports

@@ -9,7 +9,7 @@
 //   {"v":1,"type":"end",...}      why the writer stopped
 // A guided search adds chunks of at most 64 runs, and the lines of reached_code.h.
 // A line is written by one write() to a file opened for appending, so a kill loses at most the
-// current line. Seeds and hashes are strings.
+// current line. Seeds and hashes are strings. Merge reads the lines.
 #pragma once
 
 #include "reports/judge/check_counts.h"
@@ -98,6 +98,7 @@ std::string weakness_of(std::string_view kind, const FaultSums& sums);
 /// The chunks of a campaign's plan have lower numbers.
 inline constexpr std::uint64_t first_search_chunk = std::uint64_t{1} << 40U;
 
+/// The sums over the seeds of a chunk, or over several chunks.
 struct ChunkResult {
     std::string scenario;
     std::string scenario_hash;
@@ -130,6 +131,11 @@ struct ChunkResult {
     std::uint64_t excused = 0;  // seeds with SeedResult::is_excused
 
     void add(const SeedResult& seed);
+    /// Leaves the scenario, the number and `fold` as they are. A probe whose seeds `more` has not
+    /// counted gets 0 in `probe_seeds`.
+    void add(const ChunkResult& more);
+    /// Whether its scenario must not pass.
+    [[nodiscard]] bool is_canary(const Manifest& manifest) const;
     /// Whether a guided search chose its runs, which are then no sample of the scenario.
     [[nodiscard]] bool is_searched() const { return chunk >= first_search_chunk; }
 };
@@ -170,21 +176,6 @@ struct PinResult {
 /// not replayed.
 void add_pin(std::map<std::string, PinResult>& pins, const PinResult& pin);
 std::string to_json(const PinResult& pin);
-
-/// One line of any type. type: empty if the line is torn or not a result.
-struct ResultLine {
-    std::string type;
-    SeedResult seed;
-    ChunkResult chunk;
-    Recheck recheck;
-    Trouble trouble;
-    PinResult pin;
-    std::string source;         // set only in a "start" line
-    std::string campaign_seed;  // set only in a "start" line
-    std::string reason;         // why the writer stopped; set only in an "end" line
-    ReachedCode code = {};      // of a "code" or a "reached" line
-};
-ResultLine parse_result_line(std::string_view line);
 
 std::string start_line(const Manifest& manifest, std::string_view host, std::int64_t pid,
                        std::uint32_t attempt);

@@ -8,6 +8,7 @@
 #include <nlohmann/json.hpp>
 
 #include <expected>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -139,12 +140,30 @@ private:
     const char* wrong_ = nullptr;
 };
 
-// For lines that extend the seed line of results.h.
+// The lines of results.h, for Merge and for lines that extend the seed line.
 struct SeedResult;
-struct CheckCount;
+struct ChunkResult;
+struct Recheck;
+struct Trouble;
+struct PinResult;
 void members(StoredMembers& json, SeedResult& seed);
+void members(StoredMembers& json, ChunkResult& chunk);
+void members(StoredMembers& json, Recheck& recheck);
+void members(StoredMembers& json, Trouble& trouble);
+void members(StoredMembers& json, PinResult& pin);
+
+struct CheckCount;
+struct FaultSums;
 /// Stores counts as an object, by their ids.
 void counts_member(StoredMembers& json, const char* key, std::vector<CheckCount>& checks);
+
+/// {"ID": times}
+nlohmann::ordered_json counts_json(const std::vector<CheckCount>& counts);
+/// {"KIND": [scheduled, fired, effective, seeds that planned it, seeds in which it took effect]}
+nlohmann::ordered_json fault_sums_json(const std::map<std::string, FaultSums>& faults);
+
+/// A JSON line of this type, without its newline. members: an object.
+std::string typed_line(std::string_view type, const nlohmann::ordered_json& members);
 
 /// The text of a JSON value; invalid UTF-8 is replaced. indent -1: on one line.
 inline std::string json_text(const nlohmann::ordered_json& value, int indent = -1) {

@@ -13,85 +13,99 @@
 
 #include <algorithm>
 #include <cmath>
+#include <ranges>
 #include <set>
+#include <tuple>
 
 namespace brokersim::reports {
 namespace {
 
-/// The sums of one scenario of the campaign.
-struct ScenarioSums {
-    std::uint64_t seeds = 0;
-    std::set<std::uint32_t> sometimes;
-};
-
-void add_chunks(const Merge& merge, Summary& summary) {
-    std::map<std::pair<std::string, std::string>, Canary> canaries;  // by hash and name
-    std::set<std::uint32_t> probes;
-    std::set<std::string> const must_not_pass = canary_hashes(summary.manifest);
-    std::map<std::string, ScenarioSums> by_scenario;
+/// The sum of each scenario's chunks. Those of a guided search have a sum of their own.
+std::vector<ChunkResult> parts_of(const Merge& merge) {
+    std::map<std::tuple<std::string, std::string, bool>, ChunkResult> parts;
     for (const auto& [number, chunk] : merge.chunks()) {
-        ++summary.chunks;
-        summary.cpu_ns += chunk.cpu_ns > 0 ? chunk.cpu_ns : chunk.wall_ns;
-        if (!chunk.mutant.empty() || must_not_pass.contains(chunk.scenario_hash)) {
-            Canary& canary = canaries[{chunk.scenario_hash, chunk.scenario}];
-            canary.scenario = chunk.scenario;
-            canary.mutant = chunk.mutant;
-            canary.seeds += chunk.seeds;
-            canary.found += chunk.expected;
-            continue;
-        }
-        summary.seeds += chunk.seeds;
-        summary.events += chunk.events;
-        summary.virtual_ns += chunk.virtual_ns;
-        summary.wall_ns += chunk.wall_ns;
-        summary.acked += chunk.acked;
-        summary.lost_legally += chunk.lost_legally;
-        summary.passed += chunk.passed;
-        summary.failed += chunk.failed;
-        summary.scenarios[chunk.scenario].seeds += chunk.seeds;
-        summary.scenarios[chunk.scenario].failed += chunk.failed;
-        summary.scenarios[chunk.scenario].listed += chunk.listed;
-        summary.voided += chunk.voided;
-        summary.inconclusive += chunk.inconclusive;
-        probes.insert(chunk.probes.begin(), chunk.probes.end());
-        add_checks(summary.checks, chunk.checks);
-        ScenarioSums& sums = by_scenario[chunk.scenario_hash];
-        sums.sometimes.insert(chunk.sometimes.begin(), chunk.sometimes.end());
-        if (chunk.is_searched()) {
-            summary.searched.runs += chunk.seeds;
-            summary.searched.passed += chunk.passed;
-            summary.searched.unproven += chunk.voided + chunk.inconclusive;
-            continue;
-        }
-        if (chunk.excused > 0) {
-            summary.excused.insert(chunk.scenario);
-        }
-        sums.seeds += chunk.seeds;
-        summary.asked += chunk.asked;
-        summary.never_sent += chunk.never_sent;
-        for (const auto& [kind, of_kind] : chunk.faults) {
-            summary.faults[kind].add(of_kind);
-        }
+        ChunkResult none{chunk.scenario, chunk.scenario_hash, chunk.mutant, number};
+        parts
+            .try_emplace({chunk.scenario_hash, chunk.scenario, chunk.is_searched()},
+                         std::move(none))
+            .first->second.add(chunk);
     }
-    for (auto& [key, canary] : canaries) {
-        summary.canaries.push_back(std::move(canary));
-    }
-    for (std::size_t probe = 0; probe < broker::probe_count; ++probe) {
-        if (!probes.contains(static_cast<std::uint32_t>(probe)) &&
-            summary.manifest.plays_broker()) {
-            summary.probes_missed.emplace_back(broker::probe_names[probe]);
-        }
-    }
-    for (const CampaignScenario& one : summary.manifest.scenarios) {
-        const ScenarioSums& sums = by_scenario[one.hash];
-        for (std::uint32_t i = 0; sums.seeds >= one.sometimes_after && i < one.sometimes.size();
-             ++i) {
-            if (!sums.sometimes.contains(i)) {
-                summary.never_reached.push_back(
-                    fmt::format("{} in {} seeds of {}", one.sometimes[i], sums.seeds, one.name));
+    return {std::from_range, parts | std::views::values | std::views::as_rvalue};
+}
+
+/// A scenario that takes no part in the weighted draw gets no more seeds in a longer campaign, so
+/// all that it shows counts as certain. So do the probes of results that have not counted them.
+void add_probes(const std::vector<ChunkResult>& parts, Summary& summary) {
+    std::set<std::uint32_t> certain;
+    for (const ChunkResult& part : parts) {
+        bool const is_drawn = std::ranges::any_of(summary.manifest.scenarios, [&](const auto& one) {
+            return one.drawn && one.name == part.scenario;
+        });
+        if (!is_drawn || std::ranges::contains(part.probe_seeds, 0U)) {
+            certain.insert_range(part.probes);
+        } else if (!part.is_searched()) {
+            ProbeShares& shares = summary.probe_shares[part.scenario];
+            shares.runs += part.seeds;
+            for (auto const [probe, seeds] : std::views::zip(part.probes, part.probe_seeds)) {
+                if (probe < broker::probe_count) {
+                    shares.reached[std::string{broker::probe_names[probe]}] += seeds;
+                }
             }
         }
     }
+    const ChunkResult& total = summary.total;
+    summary.probe_discovery.certain = certain.size();
+    for (auto const [probe, seeds] : std::views::zip(total.probes, total.probe_seeds)) {
+        if (!certain.contains(probe)) {
+            summary.probe_discovery.sightings.push_back(seeds);
+        }
+    }
+    for (std::uint32_t probe = 0; probe < broker::probe_count; ++probe) {
+        if (!std::ranges::contains(total.probes, probe) && summary.manifest.plays_broker()) {
+            summary.probes_missed.emplace_back(broker::probe_names[probe]);
+        }
+    }
+}
+
+void add_never_reached(const std::vector<ChunkResult>& parts, Summary& summary) {
+    for (const CampaignScenario& one : summary.manifest.scenarios) {
+        std::uint64_t seeds = 0;
+        std::set<std::uint32_t> reached;
+        for (const ChunkResult& part : parts) {
+            if (part.scenario_hash == one.hash) {
+                seeds += part.is_searched() ? 0 : part.seeds;
+                reached.insert_range(part.sometimes);
+            }
+        }
+        for (std::uint32_t i = 0; seeds >= one.sometimes_after && i < one.sometimes.size(); ++i) {
+            if (!reached.contains(i)) {
+                summary.never_reached.push_back(
+                    fmt::format("{} in {} seeds of {}", one.sometimes[i], seeds, one.name));
+            }
+        }
+    }
+}
+
+void add_chunks(const Merge& merge, Summary& summary) {
+    summary.chunks = merge.chunks().size();
+    std::vector<ChunkResult> must_pass;
+    for (ChunkResult& part : parts_of(merge)) {
+        summary.cpu_ns += part.cpu_ns > 0 ? part.cpu_ns : part.wall_ns;
+        (part.is_canary(summary.manifest) ? summary.canaries : must_pass)
+            .push_back(std::move(part));
+    }
+    for (const ChunkResult& part : must_pass) {
+        summary.total.add(part);
+        summary.scenarios[part.scenario].add(part);
+        if (!part.is_searched()) {
+            summary.sampled.add(part);
+            if (part.excused > 0) {
+                summary.excused.insert(part.scenario);
+            }
+        }
+    }
+    add_probes(must_pass, summary);
+    add_never_reached(must_pass, summary);
 }
 
 /// Whether the campaign has swarms, and none of them had a seed.
@@ -121,8 +135,8 @@ std::uint64_t seeds_judged(const Merge& merge, const std::string& scenario) {
 void add_absent(const Merge& merge, const std::vector<KnownFinding>& absent, Summary& summary) {
     for (const KnownFinding& one : absent) {
         std::string text = one.name() + (one.issue.empty() ? "" : " (" + one.issue + ")");
-        std::uint64_t const seeds = one.scenario.empty() ? summary.seeds - summary.searched.runs
-                                                         : seeds_judged(merge, one.scenario);
+        std::uint64_t const seeds =
+            one.scenario.empty() ? summary.sampled.seeds : seeds_judged(merge, one.scenario);
         bool const may_be_elsewhere = one.scenario.empty() && !summary.sampled_all();
         if (seeds >= seeds_for_fixed && !may_be_elsewhere) {
             summary.looks_fixed.push_back(std::move(text));
@@ -135,50 +149,6 @@ void add_absent(const Merge& merge, const std::vector<KnownFinding>& absent, Sum
             text += ", perhaps of a scenario that did not run";
         }
         summary.not_seen.push_back(std::move(text));
-    }
-}
-
-/// A scenario that takes no part in the weighted draw gets no more seeds in a longer campaign, so
-/// all that it shows counts as certain.
-void add_discovery(const Merge& merge, Summary& summary) {
-    std::set<std::string> drawn;
-    for (const CampaignScenario& one : summary.manifest.scenarios) {
-        if (one.drawn) {
-            drawn.insert(one.name);
-        }
-    }
-    std::set<std::string> const canaries = canary_hashes(summary.manifest);
-    std::map<std::uint32_t, std::uint64_t> runs;  // by probe
-    std::set<std::uint32_t> certain;
-    for (const auto& [number, chunk] : merge.chunks()) {
-        if (!chunk.mutant.empty() || canaries.contains(chunk.scenario_hash)) {
-            continue;
-        }
-        if (!drawn.contains(chunk.scenario) || chunk.probe_seeds.size() != chunk.probes.size()) {
-            certain.insert(chunk.probes.begin(), chunk.probes.end());
-            continue;
-        }
-        ProbeShares* const shares =
-            chunk.is_searched() ? nullptr : &summary.probe_shares[chunk.scenario];
-        for (std::size_t i = 0; i < chunk.probes.size(); ++i) {
-            runs[chunk.probes[i]] += chunk.probe_seeds[i];
-            if (shares != nullptr && chunk.probes[i] < broker::probe_count) {
-                shares->reached[std::string{broker::probe_names[chunk.probes[i]]}] +=
-                    chunk.probe_seeds[i];
-            }
-        }
-        if (shares != nullptr) {
-            shares->runs += chunk.seeds;
-        }
-    }
-    summary.probe_discovery.certain = certain.size();
-    for (const auto& [probe, count] : runs) {
-        if (!certain.contains(probe)) {
-            summary.probe_discovery.sightings.push_back(count);
-        }
-    }
-    for (const SummaryBug& bug : summary.bugs) {
-        summary.bug_discovery.sightings.push_back(bug.runs);
     }
 }
 
@@ -197,14 +167,17 @@ Comparison compare(const PreviousCampaign& previous, const Summary& summary,
 }
 
 void add_bugs(const Merge& merge, const Background& background, Summary& summary) {
-    std::map<std::string, std::uint64_t> runs;
+    RunCounts runs;
     for (const auto& [name, counts] : summary.scenarios) {
         runs[name] = counts.seeds;
     }
     Triage sorted = triage(merge, runs, summary.stamp(), background);
     summary.bugs = std::move(sorted.bugs);
     add_absent(merge, sorted.not_seen, summary);
-    add_discovery(merge, summary);
+    summary.planted = std::move(sorted.planted);
+    for (const SummaryBug& bug : summary.bugs) {
+        summary.bug_discovery.sightings.push_back(bug.runs);
+    }
     if (background.previous) {
         summary.comparison = compare(*background.previous, summary, std::move(sorted.absent));
     }
@@ -239,19 +212,19 @@ bool Summary::is_red() const {
     return red_bugs() > 0 || !problems_of(*this).empty();
 }
 
-bool Summary::canaries_found() const {
-    return std::all_of(canaries.begin(), canaries.end(),
-                       [](const Canary& canary) { return canary.is_found(); });
-}
-
-bool Summary::has_planted_bugs() const {
-    return std::any_of(canaries.begin(), canaries.end(),
-                       [](const Canary& canary) { return !canary.mutant.empty(); });
+std::vector<std::string> Summary::signatures_of(const ChunkResult& canary) const {
+    std::vector<std::string> signatures;
+    for (const SummaryFinding& finding : planted) {
+        if (finding.example().mutant == canary.mutant) {
+            signatures.push_back(finding.signature);
+        }
+    }
+    return signatures;
 }
 
 bool Summary::has_seeds_of(const CampaignScenario& scenario) const {
     return scenarios.contains(scenario.name) ||
-           std::ranges::count(canaries, scenario.name, &Canary::scenario) > 0;
+           std::ranges::count(canaries, scenario.name, &ChunkResult::scenario) > 0;
 }
 
 std::vector<std::string> Summary::without_seeds() const {
@@ -270,67 +243,59 @@ bool Summary::sampled_all() const {
     });
 }
 
-bool Summary::has_too_many_unproven() const {
-    return prove_too_little(voided + inconclusive - searched.unproven, seeds - searched.runs);
-}
-
-bool Summary::proves_too_little() const {
-    return has_too_many_unproven() || !weak_faults.empty() || !never_reached.empty() ||
-           never_searched || !excused.empty();
-}
-
-std::string excused_text(const std::string& scenario) {
-    return scenario + " names a property in `holds` that its settings excuse";
-}
-
-std::string Problem::line() const {
-    return name + ": " + text;
+std::vector<std::string> Summary::gaps_in_proof() const {
+    std::vector<std::string> gaps = weak_faults;
+    if (prove_too_little(sampled.voided + sampled.inconclusive, sampled.seeds)) {
+        gaps.push_back(fmt::format("{} of {} seeds were void, {} inconclusive", total.voided,
+                                   total.seeds, total.inconclusive));
+    }
+    for (const std::string& never : never_reached) {
+        gaps.push_back("never reached: " + never);
+    }
+    for (const std::string& scenario : excused) {
+        gaps.push_back(scenario + " names a property in `holds` that its settings excuse");
+    }
+    if (never_searched) {
+        gaps.emplace_back("no swarm ran, so the campaign did not search for new bugs");
+    }
+    return gaps;
 }
 
 std::vector<Problem> problems_of(const Summary& summary) {
+    using enum Problem::Kind;
     std::vector<Problem> problems;
-    for (const Canary& canary : summary.canaries) {
-        if (!canary.is_found()) {
-            problems.emplace_back(
-                "canary " + canary.scenario,
-                fmt::format("found in {} of {} seeds", canary.found, canary.seeds));
+    for (const ChunkResult& canary : summary.canaries) {
+        if (canary.expected == 0) {
+            problems.emplace_back(failure, "canary " + canary.scenario,
+                                  fmt::format("found in 0 of {} seeds", canary.seeds));
         }
     }
     for (const PinResult& pin : summary.bad_pins) {
-        problems.emplace_back("pin " + pin.path, pin.text, pin.path);
+        problems.emplace_back(pin.outcome == PinResult::Outcome::stale     ? unproven
+                              : pin.outcome == PinResult::Outcome::differs ? nondeterminism
+                                                                           : failure,
+                              "pin " + pin.path, pin.text, pin.path);
     }
     for (const std::string& difference : summary.differences) {
-        problems.emplace_back("determinism", difference);
+        problems.emplace_back(nondeterminism, "determinism", "NOT DETERMINISTIC: " + difference);
     }
     for (const Hole& hole : summary.holes) {
-        problems.emplace_back("completeness", "missing: " + hole_text(summary.manifest, hole));
+        problems.emplace_back(incomplete, "completeness",
+                              fmt::format("missing: chunks {}..{} of shard {}/{}", hole.first,
+                                          hole.last, hole.shard + 1, summary.manifest.shards));
     }
     for (const std::string& refused : summary.refused) {
-        problems.emplace_back("completeness", "refused: " + refused);
+        problems.emplace_back(incomplete, "completeness", "refused: " + refused);
     }
     for (const std::string& stopped : summary.stopped) {
-        problems.emplace_back("completeness", stopped);
+        problems.emplace_back(incomplete, "completeness", stopped);
     }
     if (summary.nothing_ran) {
-        problems.emplace_back("completeness",
+        problems.emplace_back(nothing_ran, "completeness",
                               summary.chunks == 0 ? "nothing ran" : "only canaries ran");
     }
-    if (summary.proves_too_little()) {
-        std::vector<std::string> gaps = summary.weak_faults;
-        if (summary.has_too_many_unproven()) {
-            gaps.push_back(fmt::format("{} of {} seeds were void, {} inconclusive", summary.voided,
-                                       summary.seeds, summary.inconclusive));
-        }
-        for (const std::string& never : summary.never_reached) {
-            gaps.push_back("never reached: " + never);
-        }
-        for (const std::string& scenario : summary.excused) {
-            gaps.push_back(excused_text(scenario));
-        }
-        if (summary.never_searched) {
-            gaps.emplace_back(never_searched_text);
-        }
-        problems.emplace_back("proof", fmt::to_string(fmt::join(gaps, "; ")));
+    if (std::vector<std::string> const gaps = summary.gaps_in_proof(); !gaps.empty()) {
+        problems.emplace_back(unproven, "proof", fmt::to_string(fmt::join(gaps, "; ")));
     }
     return problems;
 }
@@ -343,21 +308,11 @@ Summary summarise(const Merge& merge, const Manifest& manifest, const Background
     add_chunks(merge, summary);
     summary.nothing_ran = std::ranges::all_of(manifest.scenarios, &CampaignScenario::is_canary)
                               ? summary.chunks == 0
-                              : summary.seeds == 0;
+                              : summary.total.seeds == 0;
     summary.never_searched = !summary.nothing_ran && missed_all_swarms(summary);
-    for (SignatureRow& row : merge.signatures()) {
-        if (row.planted) {
-            for (Canary& canary : summary.canaries) {
-                if (canary.mutant == row.shortest.front().mutant) {
-                    canary.signatures.push_back(row.signature);
-                }
-            }
-            summary.planted.push_back(std::move(row));
-        }
-    }
     summary.untested = untested_of(merge.code());
     add_bugs(merge, background, summary);
-    for (const auto& [kind, sums] : summary.faults) {
+    for (const auto& [kind, sums] : summary.sampled.faults) {
         if (std::string weak = weakness_of(kind, sums); !weak.empty()) {
             summary.weak_faults.push_back(std::move(weak));
         }
@@ -424,11 +379,6 @@ std::string bundles_root(const SeedResult& seed) {
 std::string bundle_path(const SeedResult& seed) {
     return fmt::format("{}/{}/{:016x}", bundles_root(seed), signature_folder(seed.signature),
                        seed.seed);
-}
-
-std::string hole_text(const Manifest& manifest, const Hole& hole) {
-    return fmt::format("chunks {}..{} of shard {}/{}", hole.first, hole.last, hole.shard + 1,
-                       manifest.shards);
 }
 
 }  // namespace brokersim::reports

@@ -29,17 +29,6 @@ struct Discovery {
     [[nodiscard]] std::uint64_t seen_once() const;
 };
 
-/// A scenario that must not pass: it plants a bug that must be found, must violate a property, or
-/// must be void. If a canary passes, a green campaign proves nothing.
-struct Canary {
-    std::string scenario;
-    std::string mutant;  // the planted bug; empty: none
-    std::uint64_t seeds = 0;
-    std::uint64_t found = 0;
-    [[nodiscard]] bool is_found() const { return found > 0; }
-    std::vector<std::string> signatures;
-};
-
 /// A range of chunks that are missing, within one shard.
 struct Hole {
     std::uint64_t first = 0;
@@ -51,40 +40,19 @@ struct Hole {
 /// confidence it then occurs in fewer than 1 % of seeds.
 inline constexpr std::uint64_t seeds_for_fixed = 300;
 
-/// Seed counts of one scenario that must pass.
-struct ScenarioCounts {
-    std::uint64_t seeds = 0;
-    std::uint64_t failed = 0;
-    std::uint64_t listed = 0;  // seeds that came from the scenario's own list
-};
-
-/// The runs that a guided search has chosen. Summary counts them among all others, but they are no
-/// sample of their scenarios, so no estimate and no doubt about a scenario rests on them.
-struct SearchCounts {
-    std::uint64_t runs = 0;
-    std::uint64_t passed = 0;
-    std::uint64_t unproven = 0;  // void or inconclusive
-};
-
 struct Summary {
     Manifest manifest;
     /// Paths of the original scenario files, by hash; set by the caller.
     std::map<std::string, std::string> scenario_files;
-    /// Number of seeds run; like the counts below, it covers only scenarios that must pass.
-    std::uint64_t seeds = 0;
-    std::uint64_t passed = 0;
-    std::uint64_t failed = 0;
-    std::uint64_t voided = 0;
-    std::uint64_t inconclusive = 0;
-    std::map<std::string, ScenarioCounts> scenarios;  // by name
     std::uint64_t chunks = 0;
-    std::uint64_t events = 0;
-    std::int64_t virtual_ns = 0;
-    std::int64_t wall_ns = 0;  // sum over all workers
-    std::int64_t acked = 0;
-    std::uint64_t asked = 0;       // messages that the scenarios ask for
-    std::uint64_t never_sent = 0;  // requested messages that the runs had no time to send
-    std::uint64_t lost_legally = 0;
+    ChunkResult total;                             // of the scenarios that must pass
+    std::map<std::string, ChunkResult> scenarios;  // of each of these, by name
+    /// `total` without the runs that a guided search has chosen. Those are no sample of their
+    /// scenarios, so no estimate and no doubt about a scenario rests on them.
+    ChunkResult sampled;
+    /// The scenarios that must not pass: each plants a bug that must be found, must violate a
+    /// property, or must be void. If no seed of one ends as expected, the campaign proves nothing.
+    std::vector<ChunkResult> canaries;
     /// Scenarios that name a property whose breach their settings excused in some run.
     std::set<std::string> excused;
     std::int64_t cpu_ns = 0;  // of all runs, those of canaries included
@@ -95,19 +63,16 @@ struct Summary {
     Discovery probe_discovery;
     Discovery bug_discovery;
     std::map<std::string, std::string> probe_places;  // "FILE:LINE" by probe; set by the caller
-    std::vector<SignatureRow> planted;                // from scenarios with a planted bug
-    std::vector<Canary> canaries;
+    std::vector<SummaryFinding> planted;              // from scenarios with a planted bug
     std::vector<std::string> looks_fixed;  // known findings that their scenario no longer shows
     /// Whether an entry of looks_fixed names no scenario, so that the seeds of all scenarios
     /// counted as evidence of its fix.
     bool fixed_in_any = false;
     /// Known findings that did not occur, in too few seeds to look fixed.
     std::vector<std::string> not_seen;
-    std::map<std::string, FaultSums> faults;
     std::vector<std::string> weak_faults;  // kinds of fault that rarely took effect
     std::string not_simulated;             // text, set by the caller
     std::vector<std::string> probes_missed;
-    CheckCounts checks;
     /// Probes that a scenario requires (`sometimes`) but no seed reached.
     std::vector<std::string> never_reached;
     std::uint64_t rechecked = 0;
@@ -123,45 +88,36 @@ struct Summary {
     std::uint64_t findings_lost = 0;  // chunks with a failed seed that has no "seed" line
     std::uint64_t torn = 0;
     std::uint64_t duplicates = 0;
-    SearchCounts searched;
     Untested untested;
 
-    /// Whether too many of the planned seeds were void or inconclusive.
-    [[nodiscard]] bool has_too_many_unproven() const;
     [[nodiscard]] std::uint64_t red_bugs() const;  // the number of bugs that are not tolerated
     /// Whether it has such a bug, or a Problem.
     [[nodiscard]] bool is_red() const;
     [[nodiscard]] CampaignStamp stamp() const { return {manifest.commit, manifest.began}; }
-    [[nodiscard]] bool canaries_found() const;
-    [[nodiscard]] bool has_planted_bugs() const;
+    /// The signatures with which the planted bug of a canary showed.
+    [[nodiscard]] std::vector<std::string> signatures_of(const ChunkResult& canary) const;
     [[nodiscard]] bool has_seeds_of(const CampaignScenario& scenario) const;
     /// The names of the scenarios of which the results hold no seed.
     [[nodiscard]] std::vector<std::string> without_seeds() const;
     /// Whether each scenario that must pass had a seed. If not, no estimate holds for the campaign.
     [[nodiscard]] bool sampled_all() const;
-    [[nodiscard]] bool is_incomplete() const {
-        return !holes.empty() || !refused.empty() || !stopped.empty();
-    }
-    /// Whether the campaign is too weak to trust: more than 1 % of the seeds proved nothing, a kind
-    /// of fault hardly ever took effect, a required probe (`sometimes`) was never reached, or no
-    /// swarm ran.
-    [[nodiscard]] bool proves_too_little() const;
+    /// Why the campaign is too weak to trust: more than 1 % of the seeds proved nothing, a kind of
+    /// fault hardly ever took effect, a required probe (`sometimes`) was never reached, settings
+    /// excused a property that must hold, or no swarm ran.
+    [[nodiscard]] std::vector<std::string> gaps_in_proof() const;
+    [[nodiscard]] bool proves_too_little() const { return !gaps_in_proof().empty(); }
 };
 
-inline constexpr std::string_view never_searched_text =
-    "no swarm ran, so the campaign did not search for new bugs";
-
-/// A reason, other than a finding, why a campaign fails. Every report lists these problems.
+/// A reason, other than a bug, why a campaign fails. Every report lists these problems, and the
+/// exit code follows from their kinds.
 struct Problem {
+    enum class Kind : std::uint8_t { failure, nondeterminism, incomplete, nothing_ran, unproven };
+    Kind kind;
     std::string name;  // "canary NAME", "pin PATH", "determinism", "completeness" or "proof"
     std::string text;
-    std::string file;  // the file that the problem concerns; may be empty
-
-    [[nodiscard]] std::string line() const;
+    std::string file = {};  // the file that the problem concerns; may be empty
 };
 std::vector<Problem> problems_of(const Summary& summary);
-/// Describes an element of Summary::excused.
-std::string excused_text(const std::string& scenario);
 
 /// holes: the missing chunks, which the caller derives from the seed plan.
 Summary summarise(const Merge& merge, const Manifest& manifest, const Background& background,
@@ -174,16 +130,10 @@ std::string summary_json(const Summary& summary);
 /// The first line of a failure is the command that reproduces it.
 /// A last suite has a case for each problem, so the file has a
 /// failure if and only if the campaign is not green.
-std::string junit_xml(const Summary& summary, const Merge& merge);
+std::string junit_xml(const Summary& summary);
 /// GitHub Actions annotations: an error per bug or problem, at most ten, and a count of the rest.
 std::string annotations(const Summary& summary);
-/// The closing console output: a block per bug with commands to copy, and the verdict.
-std::string closing_text(const Summary& summary, std::string_view folder);
 
-/// Formats a pin's result: "pinned failure PATH: IT IS BACK".
-std::string pin_text(const PinResult& pin);
-/// Formats a hole: "chunks 3..9 of shard 2/4".
-std::string hole_text(const Manifest& manifest, const Hole& hole);
 /// The command that replays a seed with the sources at hand.
 std::string replay_command(const Manifest& manifest, const SeedResult& seed);
 /// The command that reproduces a seed in any clone, at the commit that found it.

@@ -13,15 +13,12 @@ namespace brokersim::reports {
 /// drawn with a weight above 1. Normally those are the scenarios with swarm faults or swarm tuning;
 /// in a campaign without any, all drawn scenarios.
 inline std::vector<bool> swarms_of(const Manifest& manifest) {
-    auto const weight_of = [](const CampaignScenario& one) {
-        return one.drawn && !one.is_canary() ? one.weight : 0;
-    };
     bool const has_any = std::ranges::any_of(
-        manifest.scenarios, [&](const CampaignScenario& one) { return weight_of(one) > 1; });
+        manifest.scenarios, [](const CampaignScenario& one) { return one.search_weight() > 1; });
     std::vector<bool> swarms;
     swarms.reserve(manifest.scenarios.size());
     for (const CampaignScenario& one : manifest.scenarios) {
-        swarms.push_back(weight_of(one) > (has_any ? 1 : 0));
+        swarms.push_back(one.search_weight() > (has_any ? 1 : 0));
     }
     return swarms;
 }

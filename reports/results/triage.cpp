@@ -1,4 +1,4 @@
-// Gives each row of failures its bug and state, and then each bug its history.
+// Gives each finding its bug and state, and then each bug its history.
 #include "reports/results/triage.h"
 
 #include "files/escape.h"
@@ -10,9 +10,11 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 #include <chrono>
+#include <format>
 #include <optional>
+#include <ranges>
+#include <sstream>
 #include <tuple>
 
 namespace brokersim::reports {
@@ -20,17 +22,9 @@ namespace {
 
 /// date: "2027-03-31".
 std::string two_weeks_after(std::string_view date) {
-    auto const number = [&](std::size_t from) {
-        int value = 0;
-        std::from_chars(date.data() + std::min(from, date.size()), date.data() + date.size(),
-                        value);
-        return value;
-    };
-    std::chrono::year_month_day const later{
-        std::chrono::sys_days{std::chrono::year{number(0)} / number(5) / number(8)} +
-        std::chrono::weeks{2}};
-    return fmt::format("{:04}-{:02}-{:02}", static_cast<int>(later.year()),
-                       static_cast<unsigned>(later.month()), static_cast<unsigned>(later.day()));
+    std::chrono::sys_days day;
+    std::istringstream{std::string{date}} >> std::chrono::parse("%F", day);
+    return std::format("{:%F}", day + std::chrono::weeks{2});
 }
 
 std::string json_list(std::vector<std::string> names) {
@@ -79,7 +73,7 @@ struct Doubt {
 /// beginning: how many failures begin with each symptom.
 std::vector<Doubt> doubts_of(const std::vector<SeedResult*>& failures,
                              const std::map<std::string, std::size_t>& beginning,
-                             const std::map<std::string, std::uint64_t>& runs, ListedBugs listed) {
+                             const RunCounts& runs, ListedBugs listed) {
     std::map<std::string, std::uint64_t> failed;
     for (const SeedResult* const failure : failures) {
         ++failed[failure->scenario];
@@ -110,25 +104,44 @@ std::vector<Doubt> doubts_of(const std::vector<SeedResult*>& failures,
 using State = SummaryFinding::State;
 using Failures = std::vector<const SeedResult*>;
 
-std::uint64_t runs_of(const std::map<std::string, std::uint64_t>& runs, const std::string& name) {
+std::uint64_t runs_of(const RunCounts& runs, const std::string& name) {
     auto const found = runs.find(name);
     return found == runs.end() ? 0 : found->second;
 }
 
-/// A finding with its failures, and what is known of it from earlier.
-struct Row {
-    SummaryFinding finding;
-    Failures failures;
+/// A finding, and what is known of it from earlier.
+struct Row : SummaryFinding {
     const KnownFinding* entry = nullptr;
     const BugRecord* earlier = nullptr;
 };
 
-Failures failures_of(const std::vector<Row*>& rows) {
-    Failures all;
-    for (const Row* const row : rows) {
-        all.insert(all.end(), row->failures.begin(), row->failures.end());
+/// The findings among these seeds, the most frequent first.
+std::vector<Row> rows_of(std::vector<SeedResult> seeds) {
+    std::map<std::pair<std::string, std::string>, std::vector<SeedResult>> by_key;
+    for (SeedResult& seed : seeds) {
+        if (is_finding(seed)) {
+            std::vector<SeedResult>& alike = by_key[{seed.signature, first_symptom(seed)}];
+            alike.push_back(std::move(seed));
+        }
     }
-    return all;
+    std::vector<Row> rows;
+    for (auto& [key, failures] : by_key) {
+        std::ranges::stable_sort(failures, is_shorter);
+        bool const shares = !rows.empty() && rows.back().signature == key.first;
+        if (shares) {
+            rows.back().shares_signature = true;
+        }
+        rows.push_back({{key.first, key.second, std::move(failures), shares}});
+    }
+    std::ranges::stable_sort(rows, std::greater{},
+                             [](const Row& row) { return row.failures.size(); });
+    return rows;
+}
+
+void add_failures(Failures& all, const SummaryFinding& finding) {
+    for (const SeedResult& failure : finding.failures) {
+        all.push_back(&failure);
+    }
 }
 
 /// The mechanism in words, or else the violation without the id of its rule.
@@ -173,180 +186,115 @@ void keep_apart(std::vector<SummaryBug>& bugs) {
     }
 }
 
-class Sorter {
-public:
-    Sorter(const Merge& merge, const std::map<std::string, std::uint64_t>& runs,
-           const Background& background)
-        : background_{background}, seeds_{merge.seeds()} {
-        attribute(seeds_, runs, marks_in(background));
-        std::map<std::pair<std::string, std::string>, Failures> by_row;
-        for (const SeedResult& seed : seeds_) {
-            if (is_finding(seed)) {
-                by_row[{seed.signature, first_symptom(seed)}].push_back(&seed);
-            }
+/// Gives each row the fitting entry that expires last. Returns the unused ones.
+std::vector<KnownFinding> match_known(std::vector<Row>& rows,
+                                      const std::vector<KnownFinding>& known) {
+    std::vector<KnownFinding> unused;
+    for (const KnownFinding& entry : known) {
+        auto fitting = rows | std::views::filter([&](const Row& row) {
+                           return entry.signature.empty() ? entry.bug.begins_with(row.symptom)
+                                                          : row.signature == entry.signature;
+                       });
+        for (Row& row : fitting) {
+            row.entry = row.entry == nullptr || entry.until > row.entry->until ? &entry : row.entry;
         }
-        for (SignatureRow& row : signature_rows(seeds_)) {
-            if (!row.planted) {
-                Failures failures = std::move(by_row[{row.signature, row.symptom}]);
-                std::string group = group_of(row.signature);
-                rows_.push_back(
-                    {{.row = std::move(row), .group = std::move(group)}, std::move(failures)});
+        if (fitting.empty()) {
+            unused.push_back(entry);
+        }
+    }
+    return unused;
+}
+
+/// Returns the earlier bugs that no row shows.
+std::vector<BugRecord> match_previous(std::vector<Row>& rows, const PreviousCampaign& previous,
+                                      const RunCounts& runs) {
+    for (const BugRecord& earlier : previous.bugs) {
+        for (Row& row : rows) {
+            row.earlier = earlier.marks.begins_with(row.symptom) ? &earlier : row.earlier;
+        }
+    }
+    std::vector<BugRecord> absent;
+    for (const BugRecord& earlier : previous.bugs) {
+        if (!std::ranges::contains(rows, &earlier, &Row::earlier)) {
+            for (auto& [scenario, rate] : absent.emplace_back(earlier).rates) {
+                rate.other_runs += runs_of(runs, scenario);
             }
         }
     }
+    return absent;
+}
 
-    Triage sort(const std::map<std::string, std::uint64_t>& runs, const CampaignStamp& stamp) {
-        Triage result;
-        result.not_seen = match_known();
-        result.absent = match_previous(runs);
-        name_bugs(runs);
-        std::map<std::pair<std::string, State>, std::vector<Row*>> by_bug;
-        for (Row& row : rows_) {
-            by_bug[{row.finding.bug, row.finding.state}].push_back(&row);
+void name_bugs(std::vector<Row>& rows, const Background& background, const RunCounts& runs) {
+    Failures unnamed;
+    for (Row& row : rows) {
+        if (const KnownFinding* const entry = row.entry) {
+            row.state = entry->has_expired(background.today) ? State::expired : State::known;
+            row.note = fmt::format("{} until {} {}", entry->issue, entry->until, entry->note);
+            row.bug = entry->signature.empty()    ? entry->bug.name
+                      : row.state == State::known ? group_of(row.signature)
+                                                  : "";
         }
-        for (const auto& [key, rows] : by_bug) {
-            result.bugs.push_back(bug_of(rows, runs, stamp));
+        if (row.earlier != nullptr && row.bug.empty()) {
+            row.bug = row.earlier->marks.name;
         }
-        keep_apart(result.bugs);
-        std::ranges::stable_sort(result.bugs, {}, [](const SummaryBug& bug) {
-            return std::tuple{bug.is_tolerated(), bug.age, UINT64_MAX - bug.runs};
-        });
-        return result;
-    }
-
-private:
-    std::vector<Row*> rows_if(const std::function<bool(const Row&)>& is_wanted) {
-        std::vector<Row*> wanted;
-        for (Row& row : rows_) {
-            if (is_wanted(row)) {
-                wanted.push_back(&row);
-            }
+        if (row.earlier != nullptr && background.only_new && row.state != State::known) {
+            row.state = State::known;
+            row.note = "because the previous campaign had it, too";
         }
-        return wanted;
-    }
-
-    std::vector<Row*> rows_showing(const BugMarks& bug) {
-        return rows_if([&](const Row& row) { return bug.begins_with(row.finding.row.symptom); });
-    }
-
-    /// Gives each row the fitting entry that expires last. Returns the unused
-    /// ones.
-    std::vector<KnownFinding> match_known() {
-        std::vector<KnownFinding> unused;
-        for (const KnownFinding& entry : background_.known) {
-            std::vector<Row*> const rows =
-                entry.signature.empty() ? rows_showing(entry.bug) : rows_if([&](const Row& row) {
-                    return row.finding.row.signature == entry.signature;
-                });
-            for (Row* const row : rows) {
-                row->entry =
-                    row->entry == nullptr || entry.until > row->entry->until ? &entry : row->entry;
-            }
-            if (rows.empty()) {
-                unused.push_back(entry);
-            }
-        }
-        return unused;
-    }
-
-    /// Returns the earlier bugs that no row shows.
-    std::vector<BugRecord> match_previous(const std::map<std::string, std::uint64_t>& runs) {
-        std::vector<BugRecord> absent;
-        if (!background_.previous) {
-            return absent;
-        }
-        for (const BugRecord& earlier : background_.previous->bugs) {
-            for (Row* const row : rows_showing(earlier.marks)) {
-                row->earlier = &earlier;
-            }
-        }
-        for (const BugRecord& earlier : background_.previous->bugs) {
-            if (std::ranges::count(rows_, &earlier, &Row::earlier) == 0) {
-                for (auto& [scenario, rate] : absent.emplace_back(earlier).rates) {
-                    rate.other_runs += runs_of(runs, scenario);
-                }
-            }
-        }
-        return absent;
-    }
-
-    void name_bugs(const std::map<std::string, std::uint64_t>& runs) {
-        for (Row& row : rows_) {
-            SummaryFinding& finding = row.finding;
-            if (const KnownFinding* const entry = row.entry) {
-                finding.state =
-                    entry->has_expired(background_.today) ? State::expired : State::known;
-                finding.note =
-                    fmt::format("{} until {} {}", entry->issue, entry->until, entry->note);
-                finding.bug = entry->signature.empty()        ? entry->bug.name
-                              : finding.state == State::known ? finding.group
-                                                              : "";
-            }
-            if (row.earlier != nullptr && finding.bug.empty()) {
-                finding.bug = row.earlier->marks.name;
-            }
-            if (row.earlier != nullptr && background_.only_new && finding.state != State::known) {
-                finding.state = State::known;
-                finding.note = "because the previous campaign had it, too";
-            }
-        }
-        std::vector<Row*> const rest =
-            rows_if([](const Row& row) { return row.finding.bug.empty(); });
-        std::map<std::string, std::string> const clusters = bugs_of(failures_of(rest), runs);
-        for (Row* const row : rest) {
-            row->finding.bug = clusters.at(row->finding.row.symptom);
+        if (row.bug.empty()) {
+            add_failures(unnamed, row);
         }
     }
-
-    [[nodiscard]] SummaryBug bug_of(const std::vector<Row*>& rows,
-                                    const std::map<std::string, std::uint64_t>& runs,
-                                    const CampaignStamp& stamp) const {
-        SummaryBug bug;
-        Failures const failures = failures_of(rows);
-        for (const Row* const row : rows) {
-            bug.findings.push_back(row->finding);
-        }
-        BugRecord& record = bug.record;
-        record.marks = marks_of(rows.front()->finding.bug, failures);
-        record.title = title_of(bug.example());
-        record.first_seen = stamp;
-        for (const SeedResult* const failure : failures) {
-            ++bug.runs;
-            ++record.rates[failure->scenario].failed;
-            record.rates[failure->scenario].runs = runs_of(runs, failure->scenario);
-            bug.harmful_runs += failure->damage.empty() ? 0U : 1U;
-            bug.wall_ns += failure->wall_ns;
-            bug.seeds.emplace_back(failure->scenario, failure->seed);
-            if (!failure->damage.empty() && (!bug.worst || harm(*failure) > harm(*bug.worst))) {
-                bug.worst = *failure;
-            }
-        }
-        add_history(rows.front()->earlier, bug);
-        return bug;
-    }
-
-    void add_history(const BugRecord* earlier, SummaryBug& bug) const {
-        BugRecord& record = bug.record;
-        if (earlier != nullptr) {
-            bug.age = SummaryBug::Age::ongoing;
-            record.first_seen = earlier->first_seen;
-            record.not_seen_in = earlier->not_seen_in;
-            record.marks.add(earlier->marks);
-        } else if (background_.previous) {
-            bug.age = SummaryBug::Age::fresh;
-            record.not_seen_in = background_.previous->stamp;
-            for (auto& [scenario, rate] : record.rates) {
-                rate.other_runs = runs_of(background_.previous->runs, scenario);
-            }
+    std::map<std::string, std::string> const clusters = bugs_of(unnamed, runs);
+    for (Row& row : rows) {
+        if (row.bug.empty()) {
+            row.bug = clusters.at(row.symptom);
         }
     }
+}
 
-    const Background& background_;
-    std::vector<SeedResult> seeds_;
-    std::vector<Row> rows_;
-};
+SummaryBug bug_of(std::vector<SummaryFinding> findings, const RunCounts& runs,
+                  const CampaignStamp& stamp) {
+    SummaryBug bug{.findings = std::move(findings)};
+    Failures const failures = bug.failures();
+    bug.runs = failures.size();
+    bug.record = {.marks = marks_of(bug.findings.front().bug, failures),
+                  .title = title_of(bug.example()),
+                  .first_seen = stamp};
+    for (const SeedResult* const failure : failures) {
+        BugRate& rate = bug.record.rates[failure->scenario];
+        ++rate.failed;
+        rate.runs = runs_of(runs, failure->scenario);
+        bug.harmful_runs += failure->damage.empty() ? 0U : 1U;
+        if (!failure->damage.empty() && (!bug.worst || harm(*failure) > harm(*bug.worst))) {
+            bug.worst = *failure;
+        }
+    }
+    return bug;
+}
+
+/// earlier: the bug's record in the previous campaign; nullptr: it has none.
+void add_history(SummaryBug& bug, const BugRecord* earlier, const PreviousCampaign& previous) {
+    BugRecord& record = bug.record;
+    if (earlier != nullptr) {
+        bug.age = SummaryBug::Age::ongoing;
+        record.first_seen = earlier->first_seen;
+        record.not_seen_in = earlier->not_seen_in;
+        record.marks.add(earlier->marks);
+        return;
+    }
+    bug.age = SummaryBug::Age::fresh;
+    record.not_seen_in = previous.stamp;
+    for (auto& [scenario, rate] : record.rates) {
+        rate.other_runs = runs_of(previous.runs, scenario);
+    }
+}
 
 }  // namespace
+
+bool is_shorter(const SeedResult& a, const SeedResult& b) {
+    return std::tie(a.events, a.seed) < std::tie(b.events, b.seed);
+}
 
 std::string known_entry(const BugMarks& bug, std::string_view scenario, std::string_view today) {
     std::string const consequences =
@@ -357,8 +305,7 @@ std::string known_entry(const BugMarks& bug, std::string_view scenario, std::str
         json_list(bug.symptoms), consequences);
 }
 
-void attribute(std::vector<SeedResult>& seeds, const std::map<std::string, std::uint64_t>& runs,
-               ListedBugs listed) {
+void attribute(std::vector<SeedResult>& seeds, const RunCounts& runs, ListedBugs listed) {
     std::vector<SeedResult*> failures;
     std::map<std::string, std::size_t> beginning;
     for (SeedResult& seed : seeds) {
@@ -426,6 +373,14 @@ std::string_view name_of(SummaryBug::Age age) {
     return "";
 }
 
+std::vector<const SeedResult*> SummaryBug::failures() const {
+    Failures all;
+    for (const SummaryFinding& finding : findings) {
+        add_failures(all, finding);
+    }
+    return all;
+}
+
 bool SummaryBug::is_fully_shrunk() const {
     return smallest.find(fully_shrunk) != std::string::npos;
 }
@@ -436,9 +391,41 @@ std::string SummaryBug::usual_scenario() const {
         ->first;
 }
 
-Triage triage(const Merge& merge, const std::map<std::string, std::uint64_t>& runs,
-              const CampaignStamp& stamp, const Background& background) {
-    return Sorter{merge, runs, background}.sort(runs, stamp);
+Triage triage(const Merge& merge, const RunCounts& runs, const CampaignStamp& stamp,
+              const Background& background) {
+    std::vector<SeedResult> seeds = merge.seeds();
+    attribute(seeds, runs, marks_in(background));
+    Triage result;
+    std::vector<Row> rows;
+    for (Row& row : rows_of(std::move(seeds))) {
+        if (std::ranges::contains(row.failures, "", &SeedResult::mutant)) {
+            rows.push_back(std::move(row));
+        } else {
+            result.planted.push_back(std::move(row));
+        }
+    }
+    result.not_seen = match_known(rows, background.known);
+    if (background.previous) {
+        result.absent = match_previous(rows, *background.previous, runs);
+    }
+    name_bugs(rows, background, runs);
+    std::map<std::pair<std::string, State>, std::vector<Row>> by_bug;
+    for (Row& row : rows) {
+        std::vector<Row>& its = by_bug[{row.bug, row.state}];
+        its.push_back(std::move(row));
+    }
+    for (auto& [key, its] : by_bug) {
+        const BugRecord* const earlier = its.front().earlier;
+        result.bugs.push_back(bug_of({std::from_range, its | std::views::as_rvalue}, runs, stamp));
+        if (background.previous) {
+            add_history(result.bugs.back(), earlier, *background.previous);
+        }
+    }
+    keep_apart(result.bugs);
+    std::ranges::stable_sort(result.bugs, {}, [](const SummaryBug& bug) {
+        return std::tuple{bug.is_tolerated(), bug.age, UINT64_MAX - bug.runs};
+    });
+    return result;
 }
 
 }  // namespace brokersim::reports

@@ -8,6 +8,7 @@
 #include "reports/results/comparison.h"
 #include "reports/results/merge.h"
 
+#include <algorithm>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -43,9 +44,9 @@ std::string known_entry(const BugMarks& bug, std::string_view scenario, std::str
 // runs of its own, and those list it. Where many fail, the first bug may precede it in every run.
 // So a later symptom of several such runs is in doubt, and gets an entry of its own.
 
-/// Moves the chosen symptom of each failure to the front. runs: by scenario, those that passed
-/// included. listed: the known bugs, and those of the previous campaign.
-void attribute(std::vector<SeedResult>& seeds, const std::map<std::string, std::uint64_t>& runs,
+/// Moves the chosen symptom of each failure to the front. listed: the known bugs, and those of the
+/// previous campaign.
+void attribute(std::vector<SeedResult>& seeds, const RunCounts& runs,
                std::span<const BugMarks* const> listed);
 
 /// The known findings and the previous campaign, with which triage compares the failures.
@@ -59,16 +60,33 @@ struct Background {
     [[nodiscard]] bool tolerates(const SeedResult& failure) const;
 };
 
+/// All failures with the same signature and the same first symptom: two bugs may share a signature.
+/// Those with a planted bug are not divided by symptoms.
 struct SummaryFinding {
     enum class State : std::uint8_t { fresh, known, expired };
-    SignatureRow row;
+
+    std::string signature;
+    std::string symptom;               // first_symptom() of its failures
+    std::vector<SeedResult> failures;  // in the order of is_shorter()
+    bool shares_signature = false;     // with a finding that has another symptom
     State state = State::fresh;
-    std::string group;    // group_of() its signature
     std::string bug;      // the name of its bug; for a known signature, its group
     std::string note;     // why it is tolerated, or was
     std::string shrunk;   // path of its shrunk scenario, relative to the campaign's folder
     std::string failure;  // the content of failure.txt in its bundle; empty: there is none
+
+    [[nodiscard]] const SeedResult& example() const { return failures.front(); }
+    /// The failures that get a bundle, at most four.
+    [[nodiscard]] std::span<const SeedResult> shortest() const {
+        return std::span{failures}.first(std::min<std::size_t>(failures.size(), 4));
+    }
+    /// Its signature, plus its symptom if it shares the signature: "R7/x/none, R7.y".
+    [[nodiscard]] std::string title() const {
+        return shares_signature ? signature + ", " + symptom : signature;
+    }
 };
+/// Orders runs by their number of events, then by seed.
+bool is_shorter(const SeedResult& a, const SeedResult& b);
 std::string_view name_of(SummaryFinding::State state);
 
 struct SummaryBug {
@@ -80,17 +98,14 @@ struct SummaryBug {
     BugRecord record;  // for a fresh bug, BugRate::other_runs are those of the previous campaign
     Age age = Age::unknown;
     std::uint64_t runs = 0;
-    std::uint64_t harmful_runs = 0;   // in which clients saw damage
-    std::optional<SeedResult> worst;  // the one of these with the most harm
-    std::int64_t wall_ns = 0;         // of its runs
-    std::vector<std::pair<std::string, std::uint64_t>> seeds;  // of its runs, with their scenarios
+    std::uint64_t harmful_runs = 0;         // in which clients saw damage
+    std::optional<SeedResult> worst;        // the one of these with the most harm
     std::vector<std::string> shown_beside;  // other bugs that some of its runs show, too
     std::string smallest;                   // the text of a shrunk scenario; set by the caller
 
     [[nodiscard]] const std::string& name() const { return record.marks.name; }
-    [[nodiscard]] const SeedResult& example() const {
-        return findings.front().row.shortest.front();
-    }
+    [[nodiscard]] const SeedResult& example() const { return findings.front().example(); }
+    [[nodiscard]] std::vector<const SeedResult*> failures() const;
     [[nodiscard]] SummaryFinding::State state() const { return findings.front().state; }
     [[nodiscard]] bool is_tolerated() const { return state() == SummaryFinding::State::known; }
     /// Whether the shrinker ran out of reductions for `smallest`, and not out of time.
@@ -101,12 +116,12 @@ struct SummaryBug {
 std::string_view name_of(SummaryBug::Age age);
 
 struct Triage {
-    std::vector<SummaryBug> bugs;        // tolerated ones last, and ongoing ones before them
-    std::vector<BugRecord> absent;       // bugs of the previous campaign that no failure shows
-    std::vector<KnownFinding> not_seen;  // known findings that no failure shows
+    std::vector<SummaryBug> bugs;         // tolerated ones last, and ongoing ones before them
+    std::vector<SummaryFinding> planted;  // found only in scenarios that plant a bug
+    std::vector<BugRecord> absent;        // bugs of the previous campaign that no failure shows
+    std::vector<KnownFinding> not_seen;   // known findings that no failure shows
 };
-/// runs: by scenario.
-Triage triage(const Merge& merge, const std::map<std::string, std::uint64_t>& runs,
-              const CampaignStamp& stamp, const Background& background);
+Triage triage(const Merge& merge, const RunCounts& runs, const CampaignStamp& stamp,
+              const Background& background);
 
 }  // namespace brokersim::reports

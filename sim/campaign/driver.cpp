@@ -81,7 +81,7 @@ void Driver::continue_after(const reports::Merge& before) {
     for (const auto& [number, chunk] : before.chunks()) {
         if (is_own(number) && !std::ranges::contains(damaged, &chunk)) {
             done_.insert(number);
-            state_.add(chunk, canaries_);
+            state_.add(chunk, manifest_);
         }
     }
     for (const reports::SeedResult& seed : before.seeds()) {
@@ -127,7 +127,7 @@ void Driver::record(const ClosedChunk& closed) {
         new_failures_ += is_new ? 1U : 0U;
     }
     write(reports::to_json(closed.chunk));
-    state_.add(closed.chunk, canaries_);
+    state_.add(closed.chunk, manifest_);
 }
 
 bool Driver::record_trouble(const SeedOutcome& outcome, reports::Trouble where) {
@@ -301,15 +301,15 @@ std::string Driver::progress_line() const {
     return fmt::format(
         "{} seeds, {:.0f}/s | {:.2f} virtual h/s | {} signatures, last new {} | {}void {} "
         "inconclusive {} | left {}",
-        state_.seeds, static_cast<double>(state_.seeds) / elapsed,
-        seconds(state_.virtual_ns) / 3600 / elapsed, state_.signatures.size(),
+        state_.total.seeds, static_cast<double>(state_.total.seeds) / elapsed,
+        seconds(state_.total.virtual_ns) / 3600 / elapsed, state_.signatures.size(),
         state_.last_new_ns < 0
             ? std::string{"never"}
             : fmt::format("{:.0f} s ago", seconds(state_.elapsed_ns - state_.last_new_ns)),
-        state_.probes.empty()
+        state_.total.probes.empty()
             ? ""
-            : fmt::format("probes {}/{} | ", state_.probes.size(), broker::probe_count),
-        state_.voided, state_.inconclusive, left);
+            : fmt::format("probes {}/{} | ", state_.total.probes.size(), broker::probe_count),
+        state_.total.voided, state_.total.inconclusive, left);
 }
 
 std::string Driver::run() {
@@ -323,7 +323,7 @@ std::string Driver::run() {
             write(reports::to_json(pin));
         }
     }
-    std::uint64_t const seeds_before = state_.seeds;
+    std::uint64_t const seeds_before = state_.total.seeds;
     began_ns_ = wall_clock_ns();
     runner_.run([&] { return next_job(); }, [&] { return progress_line(); },
                 [&] { return tick(); });
@@ -333,7 +333,7 @@ std::string Driver::run() {
                          : stop_.asked()       ? "signal"
                          : is_time_up_         ? "budget"
                                                : "done";
-    write(reports::end_line(reason, state_.seeds - seeds_before));
+    write(reports::end_line(reason, state_.total.seeds - seeds_before));
     write_status(campaign_.folder, manifest_, state_, "publish");
     say(options_.runner.progress == "none" ? "" : progress_line() + "\n");
     return reason;

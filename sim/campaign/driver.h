@@ -69,7 +69,6 @@ private:
     SeedPlan plan_{manifest_};
     Reach const reach_ = reach_of_shards(campaign_.before, manifest_)[manifest_.shard];
     ChunkOrder order_{plan_, manifest_.shard, reach_};
-    std::set<std::string> const canaries_ = reports::canary_hashes(manifest_);
     std::optional<GuidedSearch> search_;
     std::set<std::uint64_t> done_;  // chunks that earlier attempts have recorded
     /// Chunks that those began, or did not recheck. They run first, even if the time is up.

@@ -99,16 +99,15 @@ std::vector<reports::FileAndLine> ReachTracker::take_new() {
 std::vector<std::uint64_t> search_weights(const reports::Manifest& manifest) {
     std::vector<std::uint64_t> weights;
     for (const reports::CampaignScenario& one : manifest.scenarios) {
-        weights.push_back(one.drawn && !one.is_canary() ? one.weight : 0);
+        weights.push_back(one.search_weight());
     }
     return weights;
 }
 
 std::vector<SearchInput> inputs_of(const Corpus& corpus, const reports::Manifest& manifest) {
-    std::vector<std::uint64_t> const weights = search_weights(manifest);
     std::map<std::string_view, std::uint32_t> searched;
-    for (std::uint32_t i = 0; i < weights.size(); ++i) {
-        if (weights[i] > 0) {
+    for (std::uint32_t i = 0; i < manifest.scenarios.size(); ++i) {
+        if (manifest.scenarios[i].search_weight() > 0) {
             searched.emplace(manifest.scenarios[i].name, i);
         }
     }

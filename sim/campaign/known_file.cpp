@@ -16,6 +16,7 @@
 #include <array>
 #include <chrono>
 #include <filesystem>
+#include <format>
 #include <optional>
 #include <string_view>
 
@@ -26,11 +27,6 @@ constexpr const char* copy_entry = "copy the entry from the campaign's report";
 constexpr const char* usual_path = "scenarios/known-findings.json";
 constexpr std::array<std::string_view, 8> keys = {
     "bug", "symptoms", "consequences", "signature", "scenario", "issue", "until", "note"};
-
-std::string date_text(std::chrono::year_month_day date) {
-    return fmt::format("{:04}-{:02}-{:02}", static_cast<int>(date.year()),
-                       static_cast<unsigned>(date.month()), static_cast<unsigned>(date.day()));
-}
 
 /// The numbers in a text, at most three.
 std::vector<unsigned> numbers_in(std::string_view text) {
@@ -68,7 +64,7 @@ std::string nearest_date(std::string_view text) {
     std::chrono::year const year{static_cast<int>(parts[0])};
     std::chrono::month const month{std::clamp(parts[1], 1U, 12U)};
     auto const last = static_cast<unsigned>((year / month / std::chrono::last).day());
-    return date_text(year / month / std::chrono::day{std::clamp(parts[2], 1U, last)});
+    return std::format("{:%F}", year / month / std::chrono::day{std::clamp(parts[2], 1U, last)});
 }
 
 class KnownReader {

@@ -29,6 +29,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <filesystem>
 #include <optional>
 #include <set>
@@ -63,7 +64,7 @@ std::vector<const reports::SummaryFinding*> findings_by_rank(const reports::Summ
 void name_kept_copies(const std::string& folder, reports::Summary& summary) {
     std::set<std::string> failed;
     for (const reports::SummaryFinding* const finding : findings_by_rank(summary)) {
-        for (const reports::SeedResult& seed : finding->row.shortest) {
+        for (const reports::SeedResult& seed : finding->shortest()) {
             failed.insert(seed.scenario_hash);
         }
     }
@@ -175,38 +176,48 @@ void set_foreign_aside(const files::path& bundle, const reports::Manifest& manif
         error ? error.message() : "moved to " + aside);
 }
 
+/// The seeds that get a bundle, the most useful first.
+std::vector<reports::SeedResult> seeds_to_bundle(const reports::Summary& summary) {
+    std::vector<const reports::SummaryFinding*> findings = findings_by_rank(summary);
+    for (const reports::SummaryFinding& planted : summary.planted) {
+        findings.push_back(&planted);
+    }
+    std::vector<reports::SeedResult> seeds;
+    for (std::size_t rank = 0; rank < std::min(findings.size(), bundled_signatures_max); ++rank) {
+        seeds.append_range(findings[rank]->shortest());
+        if (rank < summary.bugs.size() && summary.bugs[rank].worst) {
+            seeds.push_back(*summary.bugs[rank].worst);
+        }
+    }
+    return seeds;
+}
+
 /// Writes the bundles of the findings. Returns how many are missing because the time ran out.
 std::size_t write_bundles(const std::string& folder, const PublishOptions& options,
                           const reports::Manifest& manifest,
-                          const std::vector<const reports::SignatureRow*>& rows) {
+                          const std::vector<reports::SeedResult>& seeds) {
     Runner runner{{.jobs = 1}};
-    std::size_t signatures = 0;
     std::size_t missing = 0;
     std::uintmax_t used = 0;
     std::int64_t const began = wall_clock_ns();
-    for (const reports::SignatureRow* const row : rows) {
-        if (++signatures > bundled_signatures_max) {
-            break;
+    for (const reports::SeedResult& seed : seeds) {
+        files::path const target = files::path{folder} / reports::bundle_path(seed);
+        if (!is_own(seed, manifest, options.whole)) {
+            continue;
         }
-        for (const reports::SeedResult& seed : row->shortest) {
-            files::path const target = files::path{folder} / reports::bundle_path(seed);
-            if (!is_own(seed, manifest, options.whole)) {
-                continue;
-            }
-            set_foreign_aside(target, manifest, seed);
-            if (files::exists(target / "repro.json")) {
-                continue;
-            }
-            if (wall_clock_ns() - began > options.bundles_ns || options.is_stopped()) {
-                ++missing;
-                continue;
-            }
-            if (!copy_bundle(options.merged.folders, seed, target)) {
-                replay_into_bundle(folder, options.kept_in, manifest, seed, runner);
-            }
-            used += trim_bundle(target.string(),
-                                findings_bytes_max - std::min(used, findings_bytes_max));
+        set_foreign_aside(target, manifest, seed);
+        if (files::exists(target / "repro.json")) {
+            continue;
         }
+        if (wall_clock_ns() - began > options.bundles_ns || options.is_stopped()) {
+            ++missing;
+            continue;
+        }
+        if (!copy_bundle(options.merged.folders, seed, target)) {
+            replay_into_bundle(folder, options.kept_in, manifest, seed, runner);
+        }
+        used +=
+            trim_bundle(target.string(), findings_bytes_max - std::min(used, findings_bytes_max));
     }
     return missing;
 }
@@ -217,7 +228,7 @@ void shrink_findings(const std::string& folder, const reports::Summary& summary,
                      const PublishOptions& options) {
     std::int64_t const began = wall_clock_ns();
     for (const reports::SummaryFinding* const finding : findings_by_rank(summary)) {
-        const reports::SeedResult& seed = finding->row.shortest.front();
+        const reports::SeedResult& seed = finding->example();
         std::string const bundle = reports::bundle_path(seed);
         files::path const shrunk = files::path{folder} / bundle / "shrunk.json";
         std::int64_t const left_s = (options.shrink_ns - (wall_clock_ns() - began)) / second_ns;
@@ -262,24 +273,16 @@ std::string write_tickets(const files::path& folder, const reports::Summary& sum
 }
 
 ExitCode code_of(const reports::Summary& summary) {
-    ExitCode code = brokersim::code_of(summary.bad_pins);
-    if (summary.nothing_ran) {
-        code = worse(code, ExitCode::nothing_ran);
-    }
-    if (summary.proves_too_little()) {
-        code = worse(code, ExitCode::inconclusive);
-    }
-    if (summary.is_incomplete()) {
-        code = worse(code, ExitCode::incomplete);
+    constexpr std::array by_kind = {ExitCode::finding, ExitCode::nondeterminism,
+                                    ExitCode::incomplete, ExitCode::nothing_ran,
+                                    ExitCode::inconclusive};
+    ExitCode code =
+        summary.red_bugs() + summary.findings_lost > 0 ? ExitCode::finding : ExitCode::ok;
+    for (const reports::Problem& problem : reports::problems_of(summary)) {
+        code = worse(code, by_kind.at(std::to_underlying(problem.kind)));
     }
     if (!summary.troubles.empty() && !summary.holes.empty()) {
         code = worse(code, ExitCode::environment);
-    }
-    if (summary.red_bugs() > 0 || summary.findings_lost > 0 || !summary.canaries_found()) {
-        code = worse(code, ExitCode::finding);
-    }
-    if (!summary.differences.empty()) {
-        code = worse(code, ExitCode::nondeterminism);
     }
     return code;
 }
@@ -289,7 +292,7 @@ ExitCode code_of(const reports::Summary& summary) {
 void read_bundles(const std::string& folder, reports::Summary& summary) {
     for (reports::SummaryBug& bug : summary.bugs) {
         for (reports::SummaryFinding& finding : bug.findings) {
-            std::string const bundle = reports::bundle_path(finding.row.shortest.front());
+            std::string const bundle = reports::bundle_path(finding.example());
             if (auto const read = read_text(fmt::format("{}/{}/failure.txt", folder, bundle))) {
                 finding.failure = read->text;
             }
@@ -332,8 +335,9 @@ reports::Summary summary_of(const reports::Merge& merge, const reports::Manifest
     }
     name_kept_copies(options.kept_in, summary);
     add_facts_of_checkout(summary);
-    summary.not_simulated = what_is_missing(
-        [&](FaultKind kind) { return summary.faults.contains(std::string{name_of(kind)}); });
+    summary.not_simulated = what_is_missing([&](FaultKind kind) {
+        return summary.sampled.faults.contains(std::string{name_of(kind)});
+    });
     return summary;
 }
 
@@ -369,28 +373,14 @@ std::string write_reports(const files::path& folder, const std::vector<Page>& pa
 ExitCode publish(const std::string& folder, const reports::Merge& merge,
                  const reports::Manifest& manifest, const PublishOptions& options) {
     reports::Summary summary = summary_of(merge, manifest, options);
-    std::vector<const reports::SignatureRow*> rows;
-    for (const reports::SummaryFinding* const finding : findings_by_rank(summary)) {
-        rows.push_back(&finding->row);
-    }
-    reports::SignatureRow worst;  // follows the examples of the bugs
-    for (const reports::SummaryBug& bug : summary.bugs) {
-        if (bug.worst) {
-            worst.shortest.push_back(*bug.worst);
-        }
-    }
-    rows.insert(rows.begin() + std::ssize(summary.bugs), &worst);
-    for (const reports::SignatureRow& row : summary.planted) {
-        rows.push_back(&row);
-    }
-    std::size_t const missing = write_bundles(folder, options, manifest, rows);
+    std::size_t const missing = write_bundles(folder, options, manifest, seeds_to_bundle(summary));
     shrink_findings(folder, summary, options);
     files::path const base{folder};
     read_bundles(folder, summary);
     std::vector<Page> pages = {{"merged.jsonl", merge.lines()},
                                {"summary.md", reports::summary_markdown(summary)},
                                {"summary.json", reports::summary_json(summary)},
-                               {"junit.xml", reports::junit_xml(summary, merge)}};
+                               {"junit.xml", reports::junit_xml(summary)}};
     bool const is_merge = !options.merged.folders.empty();
     if (std::vector<std::string> const corpora =
             shard_corpora_in(is_merge ? options.merged.folders : std::vector{folder});

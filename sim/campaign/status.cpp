@@ -8,7 +8,7 @@
 #include "files/text_input.h"
 #include "files/write_file.h"
 #include "reports/results/manifest.h"
-#include "reports/results/summary.h"
+#include "reports/results/merge.h"
 #include "sim/campaign/campaign_folder.h"
 #include "sim/process/exit_code.h"
 
@@ -160,18 +160,24 @@ std::string advice_for(const std::string& folder, const Json& part) {
                        static_cast<std::uint32_t>(std::stoul(shard.substr(slash + 1)))));
 }
 
-std::string bad_pins_text(const Json& status) {
+/// The problems and the findings in a status, or in its "merged" result.
+std::string failures_text(const Json& status) {
     std::string text;
-    for (const Json& pin : status.value("bad_pins", Json::array())) {
-        text += reports::pin_text({.path = pin.at("path"), .text = pin.at("text")}) + "\n";
+    if (status.contains("problems")) {  // they include the pins
+        for (const Json& problem : status.at("problems")) {
+            text += fmt::format("{}: {}\n", problem.at("name").get<std::string>(),
+                                problem.at("text").get<std::string>());
+        }
+    } else {
+        for (const Json& pin : status.value("bad_pins", Json::array())) {
+            text += fmt::format("pin {}: {}\n", pin.at("path").get<std::string>(),
+                                pin.at("text").get<std::string>());
+        }
     }
-    return text;
-}
-
-std::string problems_text(const Json& status) {
-    std::string text;
-    for (const Json& problem : status.value("problems", Json::array())) {
-        text += reports::Problem{problem.at("name"), problem.at("text")}.line() + "\n";
+    // Older status files have only "signatures", which includes those of planted bugs.
+    Json const findings = status.value("findings", status.value("signatures", Json::object()));
+    for (const auto& [signature, seeds] : findings.items()) {
+        text += fmt::format("\"{}\":{}\n", signature, seeds.dump());
     }
     return text;
 }
@@ -184,20 +190,12 @@ std::string text_of(const std::string& folder, const std::vector<Json>& parts, c
         sum.at("failed").dump(), sum.at("void").dump(), sum.at("inconclusive").dump(),
         sum.at("probes").dump(), sum.at("probes_known").dump(), sum.at("rechecked").dump(),
         sum.at("differences").dump(), sum.at("troubles").dump());
-    Json const none = Json::object();
-    // Older status files have only "signatures", which includes those of planted bugs.
-    Json const findings =
-        sum.contains("findings") ? sum.at("findings") : sum.value("signatures", none);
-    std::string const problems = sum.contains("problems") ? problems_text(sum) : bad_pins_text(sum);
+    std::string const failures = failures_text(sum);
     bool const failed_elsewhere =
         sum.contains("merged") &&
         (sum.at("merged").at("failed") != 0 || !sum.at("merged").at("problems").empty());
-    text += findings.empty() && problems.empty() && !failed_elsewhere ? "no failure so far\n"
-                                                                      : problems;
-    for (const auto& [signature, seeds] : findings.items()) {
-        text += fmt::format("\"{}\":{}\n", signature, seeds.dump());
-    }
-    if (std::size_t const planted = sum.value("planted", none).size(); planted > 0) {
+    text += failures.empty() && !failed_elsewhere ? "no failure so far\n" : failures;
+    if (std::size_t const planted = sum.value("planted", Json::object()).size(); planted > 0) {
         text += fmt::format("planted bugs: {} signature{}\n", planted, planted == 1 ? "" : "s");
     }
     for (const Json& part : parts) {
@@ -208,15 +206,10 @@ std::string text_of(const std::string& folder, const std::vector<Json>& parts, c
 
 }  // namespace
 
-void ShardState::add(const reports::ChunkResult& chunk, const std::set<std::string>& canaries) {
+void ShardState::add(const reports::ChunkResult& chunk, const reports::Manifest& manifest) {
     ++chunks;
-    if (chunk.mutant.empty() && !canaries.contains(chunk.scenario_hash)) {
-        seeds += chunk.seeds;
-        failed += chunk.failed;
-        voided += chunk.voided;
-        inconclusive += chunk.inconclusive;
-        virtual_ns += chunk.virtual_ns;
-        probes.insert_range(chunk.probes);
+    if (!chunk.is_canary(manifest)) {
+        total.add(chunk);
     }
 }
 
@@ -251,16 +244,16 @@ void write_status(const std::string& folder, const reports::Manifest& manifest,
                          {"host", host_name()},
                          {"written_at", std::time(nullptr)},
                          {"shard", fmt::format("{}/{}", manifest.shard + 1, manifest.shards)},
-                         {"seeds", state.seeds},
-                         {"seeds_per_s", tenths(static_cast<double>(state.seeds) / elapsed)},
+                         {"seeds", state.total.seeds},
+                         {"seeds_per_s", tenths(static_cast<double>(state.total.seeds) / elapsed)},
                          {"chunks", state.chunks},
                          {"chunks_in_all", state.chunks_in_all},
                          {"elapsed_s", tenths(in_seconds(state.elapsed_ns))},
-                         {"virtual_ns", state.virtual_ns},
-                         {"failed", state.failed},
-                         {"void", state.voided},
-                         {"inconclusive", state.inconclusive},
-                         {"probes", state.probes.size()},
+                         {"virtual_ns", state.total.virtual_ns},
+                         {"failed", state.total.failed},
+                         {"void", state.total.voided},
+                         {"inconclusive", state.total.inconclusive},
+                         {"probes", state.total.probes.size()},
                          {"probes_known", broker::probe_count},
                          {"last_new_s", tenths(in_seconds(state.last_new_ns))},
                          {"rechecked", state.rechecked},
@@ -308,15 +301,15 @@ std::optional<StatusTexts> published_status(const std::string& folder) {
     }
     counts["bad_pins"] = all.value("bad_pins", Json::array());
     try {
-        text += "\n";
         counts["findings"] = Json::object();
         for (const Json& finding : all.value("findings", Json::array())) {
-            std::string const signature = finding.at("signature");
-            counts["findings"][signature] = finding.at("seeds");
-            text += fmt::format("\"{}\":{}\n", signature, finding.at("seeds").dump());
+            counts["findings"][finding.at("signature").get<std::string>()] = finding.at("seeds");
         }
-        counts["problems"] = all.value("problems", Json::array());
-        text += all.contains("problems") ? problems_text(counts) : bad_pins_text(counts);
+        if (all.contains("problems")) {  // older summaries have only their pins
+            counts["problems"] = all.at("problems");
+        }
+        text += "\n" + failures_text(counts);
+        counts.emplace("problems", Json::array());
         return StatusTexts{text, counts.dump()};
     } catch (const Json::exception&) {
         return std::nullopt;

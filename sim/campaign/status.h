@@ -5,7 +5,6 @@
 
 #include <cstdint>
 #include <map>
-#include <set>
 #include <string>
 #include <string_view>
 
@@ -14,25 +13,19 @@ namespace brokersim {
 /// The counters of one shard, over all its attempts. Seeds count once their chunk is recorded, and
 /// only in scenarios that must pass.
 struct ShardState {
-    std::uint64_t seeds = 0;
+    reports::ChunkResult total;
     std::uint64_t chunks = 0;
     std::uint64_t chunks_in_all = 0;  // 0: only time limits the campaign
-    std::uint64_t failed = 0;
-    std::uint64_t voided = 0;
-    std::uint64_t inconclusive = 0;
-    std::int64_t virtual_ns = 0;
     std::int64_t elapsed_ns = 0;
     std::int64_t last_new_ns = -1;  // when the last new signature was seen; -1: never
     std::map<std::string, std::uint64_t> signatures;  // findings without a planted bug
     std::map<std::string, std::uint64_t> planted;     // the others
     std::map<std::string, reports::PinResult> pins;   // by path
-    std::set<std::uint32_t> probes;
     std::uint64_t rechecked = 0;
     std::uint64_t differences = 0;
     std::uint64_t troubles = 0;
 
-    /// canaries: reports::canary_hashes().
-    void add(const reports::ChunkResult& chunk, const std::set<std::string>& canaries);
+    void add(const reports::ChunkResult& chunk, const reports::Manifest& manifest);
     void add(const reports::SeedResult& seed);
 };
 

@@ -90,7 +90,7 @@ TEST_CASE("summary: two bugs with one signature are two cases, and one finding",
     Summary const summary = summarise(merge, manifest_of(), {{}, "2026-01-01"}, {});
 
     CHECK(summary.red_bugs() == 2);
-    CHECK(junit_xml(summary, merge).find(R"(failures="2")") != std::string::npos);
+    CHECK(junit_xml(summary).find(R"(failures="2")") != std::string::npos);
     CHECK_THAT(closing_text(summary, "x"), Catch::Contains("2 bugs in 3 runs"));
     CHECK(summary_markdown(summary).find("synced") != std::string::npos);
     std::string const json = summary_json(summary);
@@ -125,7 +125,7 @@ TEST_CASE("summary: one bug in two scenarios is one finding, unless a part is kn
     manifest.scenarios[1].name = "two";
 
     Summary const summary = summarise(merge, manifest, {{}, "2026-01-01"}, {});
-    std::string const xml = junit_xml(summary, merge);
+    std::string const xml = junit_xml(summary);
     CHECK(summary.red_bugs() == 1);
     CHECK(xml.find("<failure") == xml.rfind("<failure"));
     CHECK(xml.find("1 more seed fails alike: 0x1c1 of two") != std::string::npos);
@@ -181,8 +181,7 @@ TEST_CASE("junit: seeds that fail alike are one case, named after their bug", "[
     }
     Merge merge;
     merge.add_file("a", lines + to_json(chunk) + "\n");
-    std::string const xml =
-        junit_xml(summarise(merge, manifest_of(), {{}, "2026-01-01"}, {}), merge);
+    std::string const xml = junit_xml(summarise(merge, manifest_of(), {{}, "2026-01-01"}, {}));
     CHECK(xml.find(R"(failures="2")") != std::string::npos);
     CHECK(xml.find("2 more seeds fail alike: 0x100, 0x102") != std::string::npos);
     CHECK(xml.find(R"(classname="bugs" name="R9/x" time=")") != std::string::npos);

@@ -127,6 +127,15 @@ TEST_CASE("the script of the picture names stations, cargos and changes by their
     }
 }
 
+TEST_CASE("a console without folds gets the first items, and the count of the others") {
+    Document document{Document::Text{.shows_folds = false}};
+    document.short_list(std::vector<Pieces>(12, Pieces{"item"}));
+    document.command("to go on", "resume");
+    std::string const text = document.finish();
+    CHECK(std::ranges::count(text, '\n') == 13);
+    CHECK(text.ends_with("  item\nThe other 2: see the report\nto go on:\n    resume\n"));
+}
+
 TEST_CASE("a document says the same as text, Markdown and HTML") {
     auto const written = [](Document document) {
         document.fact("because", {"a <b> lies"});
@@ -342,7 +351,7 @@ TEST_CASE("a run without events has a page too") {
 TEST_CASE("the page of a campaign links to the bundles and lists what was not found") {
     SeedResult seed = failed_seed(0, "R4/other/none");
     Summary summary = summary_of({seed});
-    summary.canaries = {Canary{"ack-on-write", "ack-on-write", 64, 0, {}}};
+    summary.canaries = {{.scenario = "ack-on-write", .mutant = "ack-on-write", .seeds = 64}};
     CHECK_THAT(campaign_page(summary),
                Catch::Contains("<a href=\"" + bundle_path(seed) + "/report.html\">") &&
                    Catch::Contains("canary ack-on-write") && Catch::Contains("1 bug in 64 runs"));

@@ -61,7 +61,7 @@ TEST_CASE("search chunks: void runs of a search do not weaken the campaign", "[s
     merge.add_file("results", lines_of(chunks.take_closed()) + to_json(planned));
 
     reports::Summary const summary = summarise(merge, shard_manifest(0), {{}, "2027-01-01"}, {});
-    CHECK(summary.voided == 100);
+    CHECK(summary.total.voided == 100);
     CHECK_FALSE(summary.proves_too_little());
 }
 
