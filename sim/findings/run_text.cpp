@@ -5,11 +5,13 @@
 #include "faults/fault_type.h"
 #include "files/escape.h"
 #include "files/installation.h"
+#include "files/suggest.h"
 #include "reports/check.h"
 #include "reports/diagnosis/explain.h"
 #include "reports/diagnosis/headline.h"
 #include "reports/judge/group_report.h"
 #include "reports/results/groups.h"
+#include "reports/results/stored_members.h"
 #include "reports/terms/rules.h"
 #include "sim/planted/mutant.h"
 #include "sim/planted/source_id.h"
@@ -18,93 +20,119 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <ranges>
 
 namespace brokersim {
 namespace {
 
-std::string quoted_list(const std::vector<std::string>& items) {
-    std::string text = "[";
-    for (const std::string& item : items) {
-        text += text.size() > 1 ? "," : "";
-        text += json_quoted(item);
-    }
-    return text + "]";
-}
-
-std::string checks_json(const reports::CheckCounts& checks) {
-    std::string rows;
-    for (const reports::CheckCount& one : checks) {
-        broker::append_text(rows, "{}\"{}\":{}", rows.empty() ? "" : ",", one.id, one.times);
-    }
-    return "{" + rows + "}";
-}
-
-/// A table of the probes of every incarnation. Probes that no broker reached are listed too,
-/// because the absence of a line is no evidence.
-void append_probes(std::string& text, const std::vector<NodeLife>& lives) {
-    constexpr std::size_t columns_max = 10;
-    std::vector<std::size_t> reached;
-    std::vector<std::string> silent;
-    for (std::size_t probe = 0; probe < broker::probe_count; ++probe) {
-        bool const was = std::any_of(lives.begin(), lives.end(), [=](const NodeLife& life) {
-            return life.probes.count(static_cast<broker::Probe>(probe)) > 0;
-        });
-        if (was) {
-            reached.push_back(probe);
-        } else {
-            silent.emplace_back(broker::probe_names[probe]);
-        }
-    }
-    for (std::size_t first = 0; first < lives.size(); first += columns_max) {
-        const std::size_t last = std::min(first + columns_max, lives.size());
-        broker::append_text(text, "{:<28}", "probes of node/incarnation");
-        for (std::size_t i = first; i < last; ++i) {
-            broker::append_text(text, " {:>7}",
-                                fmt::format("n{}/{}", lives[i].node, lives[i].incarnation));
-        }
-        text += "\n";
-        for (std::size_t const probe : reached) {
-            broker::append_text(text, "  {:<26}", broker::probe_names[probe]);
-            for (std::size_t i = first; i < last; ++i) {
-                broker::append_text(text, " {:>7}",
-                                    lives[i].probes.count(static_cast<broker::Probe>(probe)));
-            }
-            text += "\n";
-        }
-    }
-    if (!silent.empty()) {
-        text += reports::word_list("not reached", silent);
-    }
-}
+using reports::Document;
 
 std::string seconds(std::int64_t nanoseconds) {
     return fmt::format("{}.{:03} s", nanoseconds / 1'000'000'000, nanoseconds / 1'000'000 % 1'000);
 }
 
-std::string exhibit_text(const reports::Exhibit& exhibit, std::string indent) {
-    reports::Document document{reports::Document::Text{std::move(indent)}};
-    document.exhibit(exhibit);
-    return document.finish();
-}
-
-std::string excuse_text(const std::vector<std::string>& excuses) {
-    std::string text;
-    for (const std::string& excuse : excuses) {
-        broker::append_text(text, "  {}\n", excuse);
+/// A table of the probes of every incarnation. Probes that no broker reached are listed too,
+/// because the absence of a line is no evidence.
+std::string probe_table(const std::vector<NodeLife>& lives) {
+    std::vector<broker::Probe> reached;
+    std::vector<std::string> silent;
+    for (std::size_t i = 0; i < broker::probe_count; ++i) {
+        auto const probe = static_cast<broker::Probe>(i);
+        if (std::ranges::any_of(lives, [=](auto& life) { return life.probes.count(probe) > 0; })) {
+            reached.push_back(probe);
+        } else {
+            silent.emplace_back(broker::probe_names[i]);
+        }
     }
-    return text;
+    constexpr std::ptrdiff_t columns_max = 10;
+    Document document{Document::Text{}};
+    for (auto const columns : lives | std::views::chunk(columns_max)) {
+        std::vector<std::string> head{"probes of node/incarnation"};
+        for (const NodeLife& life : columns) {
+            head.push_back(fmt::format("n{}/{}", life.node, life.incarnation));
+        }
+        Document::Rows rows;
+        for (broker::Probe const probe : reached) {
+            rows.push_back({std::string{broker::probe_names[static_cast<std::size_t>(probe)]}});
+            for (const NodeLife& life : columns) {
+                rows.back().push_back(std::to_string(life.probes.count(probe)));
+            }
+        }
+        document.table(head, rows);
+    }
+    return document.finish() + (silent.empty() ? "" : reports::word_list("not reached", silent));
 }
 
-/// A line with the sentence of each rule, once.
-std::string legend_text(const std::vector<std::string_view>& ids) {
+/// brief: for the verdict of a run. full: for its report.
+enum class Detail : std::uint8_t { brief, full };
+constexpr std::size_t brief_violations_max = 3;
+
+/// Why the run is void or inconclusive.
+std::string reason_lines(const RunResult& result, Detail detail) {
     std::string text;
-    for (auto id = ids.begin(); id != ids.end(); ++id) {
-        std::string const sentence = reports::sentence_of_rule(*id);
-        if (!sentence.empty() && std::find(ids.begin(), id, *id) == id) {
-            broker::append_text(text, "  {} means: {}\n", *id, sentence);
+    for (const auto& [label, reasons] : {std::pair{"void: ", &result.void_reasons},
+                                         {"inconclusive: ", &result.inconclusive_reasons}}) {
+        for (const std::string& reason : *reasons) {
+            broker::append_text(text, "  {}{}\n", detail == Detail::full ? label : "", reason);
         }
     }
     return text;
+}
+
+/// What is excused, and which rules broke. In brief, only the first rule has its exhibit.
+std::string violation_lines(const RunResult& result, Detail detail) {
+    bool const is_full = detail == Detail::full;
+    std::string text;
+    for (const std::string& excuse : is_full ? excuses_of(result, SIZE_MAX) : excuses_of(result)) {
+        broker::append_text(text, "  {}\n", excuse);
+    }
+    std::size_t count = 0;
+    auto const add = [&](const std::string& line, const reports::Exhibit& exhibit) {
+        Document below{Document::Text{"    "}};
+        below.exhibit(exhibit);
+        broker::append_text(text, "  {}\n{}", line, ++count == 1 || is_full ? below.finish() : "");
+    };
+    for (const Violation& one : result.violations) {
+        if (is_full || count < brief_violations_max) {
+            add(fmt::format("{} at event {}, {}{}: {}{}", one.id, one.event,
+                            seconds(one.time.nanoseconds()),
+                            is_full ? fmt::format(", n{}/{}", one.node, one.incarnation) : "",
+                            one.text,
+                            is_full && one.times > 1 ? fmt::format(" ({} times)", one.times) : ""),
+                one.exhibit);
+        }
+    }
+    if (result.stuck) {
+        add(fmt::format("STUCK {}: {}", result.stuck->id, result.stuck->text),
+            result.stuck->exhibit);
+    }
+    return text;
+}
+
+/// The sentence of each rule whose id verdict_text() prints, once.
+void write_legend(Document& document, const RunResult& result) {
+    std::vector<std::string_view> ids{std::from_range, result.violated | std::views::take(1)};
+    for (const Violation& violation : result.violations | std::views::take(brief_violations_max)) {
+        ids.push_back(violation.id);
+    }
+    if (result.stuck) {
+        ids.push_back(result.stuck->id);
+    }
+    if (!result.judgement.anomalies.empty()) {
+        ids.push_back(reports::code_name(result.judgement.anomalies.front().code));
+    }
+    for (auto id = ids.begin(); id != ids.end(); ++id) {
+        std::string const sentence = reports::sentence_of_rule(*id);
+        if (!sentence.empty() && std::find(ids.begin(), id, *id) == id) {
+            document.fact(fmt::format("{} means:", *id), {sentence});
+        }
+    }
+}
+
+/// A JSON line with sums over the seeds of a scenario, in a member that is named like its type.
+std::string sums_line(const char* type, const std::string& scenario, std::uint64_t seeds,
+                      const nlohmann::ordered_json& sums) {
+    return reports::typed_line(type, {{"scenario", scenario}, {"seeds", seeds}, {type, sums}});
 }
 
 }  // namespace
@@ -179,42 +207,55 @@ std::string typed_run(const std::string& path, std::uint64_t seed) {
 std::string seed_line(const RunResult& result, std::uint64_t scenario_hash, std::string_view bug) {
     const reports::Sums& sums = result.judgement.sums;
     const std::vector<reports::GroupAccount>& groups = result.judgement.groups;
-    std::string faults;
+    using Json = nlohmann::ordered_json;
+    Json faults = Json::object();
     for (const FaultCount& count : result.fault_counts) {
-        faults += fmt::format("{}\"{}\":[{},{}]", faults.empty() ? "" : ",", name_of(count.kind),
-                              count.scheduled, count.effective);
+        faults[std::string{name_of(count.kind)}] = {count.scheduled, count.effective};
     }
-    std::vector<std::string> excesses;
-    for (const BudgetExcess& excess : result.excesses) {
-        excesses.push_back(excess.text);
-    }
-    std::string probes;
+    std::vector<std::string> const excesses{
+        std::from_range, result.excesses | std::views::transform(&BudgetExcess::text)};
+    std::vector<std::size_t> probes;
     for (std::size_t i = 0; i < broker::probe_count; ++i) {
         if (result.probe(static_cast<broker::Probe>(i)) > 0) {
-            probes += fmt::format("{}{}", probes.empty() ? "" : ",", i);
+            probes.push_back(i);
         }
     }
-    return fmt::format(
-        "{{\"v\":1,\"type\":\"seed\",\"scenario\":{},\"scenario_hash\":\"{:016x}\","
-        "\"source\":\"{}\",\"mutant\":{},\"seed\":\"{}\",\"verdict\":\"{}\",\"violated\":{},"
-        "\"signature\":{},\"group\":{},\"trace_hash\":\"{:016x}\",\"events\":{},\"virtual_ns\":{},"
-        "\"wall_ns\":{},\"attempts\":{},\"acked\":{},\"failed\":{},\"unknown\":{},\"unique\":{},"
-        "\"lost\":{},\"lost_legally\":{},\"duplicated\":{},\"phantom\":{},\"asked\":{},"
-        "\"never_sent\":{},\"budget_exceeded\":{},\"faults\":{{{}}},"
-        "\"probes\":[{}],\"checks\":{},\"metrics\":{},\"symptoms\":{},\"resembles\":{},"
-        "\"ack_gap_ns\":{}{}}}",
-        json_quoted(result.scenario), scenario_hash, source_id().source,
-        json_quoted(bug.empty() ? planted_mutant() : bug), seed_text(result.seed),
-        name_of(result.verdict), quoted_list(result.violated), json_quoted(result.signature),
-        json_quoted(reports::group_of(result.signature)), result.trace_hash, result.events,
-        result.virtual_ns, result.wall_ns, sums.attempts, sums.acked, sums.failed,
-        sums.indeterminate + sums.handed, sums.unique, sums.lost,
-        result.judgement.count(reports::Code::lost_excused), sums.extra_illegal, sums.phantom,
-        result.asked, result.never_sent, quoted_list(excesses), faults, probes,
-        checks_json(result.check_counts()), metrics_json(result.metrics),
-        quoted_list(result.symptom_names()), quoted_list(result.resemblances()),
-        result.ack_gap.length_ns(),
-        groups.empty() ? "" : ",\"consumer_groups\":" + reports::groups_json(groups));
+    Json line = {{"scenario", result.scenario},
+                 {"scenario_hash", reports::hash_text(scenario_hash)},
+                 {"source", source_id().source},
+                 {"mutant", bug.empty() ? planted_mutant() : bug},
+                 {"seed", seed_text(result.seed)},
+                 {"verdict", name_of(result.verdict)},
+                 {"violated", result.violated},
+                 {"signature", result.signature},
+                 {"group", reports::group_of(result.signature)},
+                 {"trace_hash", reports::hash_text(result.trace_hash)},
+                 {"events", result.events},
+                 {"virtual_ns", result.virtual_ns},
+                 {"wall_ns", result.wall_ns},
+                 {"attempts", sums.attempts},
+                 {"acked", sums.acked},
+                 {"failed", sums.failed},
+                 {"unknown", sums.indeterminate + sums.handed},
+                 {"unique", sums.unique},
+                 {"lost", sums.lost},
+                 {"lost_legally", result.judgement.count(reports::Code::lost_excused)},
+                 {"duplicated", sums.extra_illegal},
+                 {"phantom", sums.phantom},
+                 {"asked", result.asked},
+                 {"never_sent", result.never_sent},
+                 {"budget_exceeded", excesses},
+                 {"faults", faults},
+                 {"probes", probes},
+                 {"checks", reports::counts_json(result.check_counts())},
+                 {"metrics", Json::parse(metrics_json(result.metrics))},
+                 {"symptoms", result.symptom_names()},
+                 {"resembles", result.resemblances()},
+                 {"ack_gap_ns", result.ack_gap.length_ns()}};
+    if (!groups.empty()) {
+        line["consumer_groups"] = Json::parse(reports::groups_json(groups));
+    }
+    return reports::typed_line("seed", line);
 }
 
 std::string report_text(const RunResult& result) {
@@ -226,24 +267,7 @@ std::string report_text(const RunResult& result) {
         "  {} events, {} of virtual time, {} comparisons by the invariants, {} windows "
         "of progress\n",
         result.events, seconds(result.virtual_ns), result.checks.sum(), result.progress_windows);
-    for (const std::string& reason : result.void_reasons) {
-        broker::append_text(text, "  void: {}\n", reason);
-    }
-    for (const std::string& reason : result.inconclusive_reasons) {
-        broker::append_text(text, "  inconclusive: {}\n", reason);
-    }
-    for (const Violation& violation : result.violations) {
-        broker::append_text(text, "  {} at event {}, {}, n{}/{}: {}{}\n", violation.id,
-                            violation.event, seconds(violation.time.nanoseconds()), violation.node,
-                            violation.incarnation, violation.text,
-                            violation.times > 1 ? fmt::format(" ({} times)", violation.times) : "");
-        text += exhibit_text(violation.exhibit, "    ");
-    }
-    text += excuse_text(excuses_of(result, SIZE_MAX));
-    if (result.stuck) {
-        broker::append_text(text, "  STUCK {}: {}\n", result.stuck->id, result.stuck->text);
-        text += exhibit_text(result.stuck->exhibit, "    ");
-    }
+    text += reason_lines(result, Detail::full) + violation_lines(result, Detail::full);
     text += ack_gap_line(result, "  ");
     if (result.judged) {
         text += "the judge, by the history of the clients alone:\n" +
@@ -271,14 +295,11 @@ std::string report_text(const RunResult& result) {
     if (!result.system.empty()) {
         return text + reports::check_table(result.system_probes, "probes", "not reached");
     }
-    text += metrics_text(result.metrics);
-    append_probes(text, result.lives);
-    broker::append_text(text, "not simulated: {}\n", what_is_missing([&](FaultKind kind) {
-                            return std::any_of(
-                                result.fault_counts.begin(), result.fault_counts.end(),
-                                [=](const FaultCount& one) { return one.kind == kind; });
-                        }));
-    return text;
+    text += metrics_text(result.metrics) + probe_table(result.lives);
+    return fmt::format("{}not simulated: {}\n", text, what_is_missing([&](FaultKind kind) {
+                           return std::ranges::contains(result.fault_counts, kind,
+                                                        &FaultCount::kind);
+                       }));
 }
 
 std::string fault_table(const FaultTotals& faults, std::uint64_t seeds) {
@@ -297,21 +318,12 @@ std::string fault_table(const FaultTotals& faults, std::uint64_t seeds) {
 
 std::string fault_line(const std::string& scenario, std::uint64_t seeds,
                        const FaultTotals& faults) {
-    std::string rows;
-    for (const auto& [kind, sums] : faults) {
-        broker::append_text(rows, "{}\"{}\":[{},{},{},{},{}]", rows.empty() ? "" : ",", kind,
-                            sums.elements.scheduled, sums.elements.fired, sums.elements.effective,
-                            sums.seeds, sums.seeds_effective);
-    }
-    return fmt::format(
-        "{{\"v\":1,\"type\":\"faults\",\"scenario\":{},\"seeds\":{},\"faults\":{{{}}}}}",
-        json_quoted(scenario), seeds, rows);
+    return sums_line("faults", scenario, seeds, reports::fault_sums_json(faults));
 }
 
 std::string check_line(const std::string& scenario, std::uint64_t seeds,
                        const reports::CheckCounts& checks) {
-    return fmt::format("{{\"v\":1,\"type\":\"checks\",\"scenario\":{},\"seeds\":{},\"checks\":{}}}",
-                       json_quoted(scenario), seeds, checks_json(checks));
+    return sums_line("checks", scenario, seeds, reports::counts_json(checks));
 }
 
 reports::CheckCounts probe_counts(const broker::Probes& probes) {
@@ -325,8 +337,7 @@ reports::CheckCounts probe_counts(const broker::Probes& probes) {
 
 std::string probe_line(const std::string& scenario, std::uint64_t seeds,
                        const reports::CheckCounts& probes) {
-    return fmt::format("{{\"v\":1,\"type\":\"probes\",\"scenario\":{},\"seeds\":{},\"probes\":{}}}",
-                       json_quoted(scenario), seeds, checks_json(probes));
+    return sums_line("probes", scenario, seeds, reports::counts_json(probes));
 }
 
 std::string failure_sentence(const RunResult& result) {
@@ -397,21 +408,14 @@ std::string headline_of(const RunResult& result) {
 
 std::string verdict_text(const RunResult& result) {
     std::string text;
-    std::string verdict{name_of(result.verdict)};
-    std::transform(verdict.begin(), verdict.end(), verdict.begin(),
-                   [](char c) { return static_cast<char>(c >= 'a' && c <= 'z' ? c - 32 : c); });
     std::string const took =
         result.wall_ns > 0 ? fmt::format("after {} ms ", result.wall_ns / 1'000'000) : "";
-    broker::append_text(text, "{}  {}  seed {}   {}   {}(virtual {}, {} events)\n", verdict,
-                        result.scenario, seed_text(result.seed),
+    broker::append_text(text, "{}  {}  seed {}   {}   {}(virtual {}, {} events)\n",
+                        upper_case(name_of(result.verdict)), result.scenario,
+                        seed_text(result.seed),
                         result.violated.empty() ? "" : result.violated.front(), took,
                         seconds(result.virtual_ns), result.events);
-    for (const std::string& reason : result.void_reasons) {
-        broker::append_text(text, "  {}\n", reason);
-    }
-    for (const std::string& reason : result.inconclusive_reasons) {
-        broker::append_text(text, "  {}\n", reason);
-    }
+    text += reason_lines(result, Detail::brief);
     if (result.judged && result.verdict != RunVerdict::void_run) {
         broker::append_text(text, "  {}\n", headline_of(result));
         bool const is_about_brokers = result.verdict == RunVerdict::fail &&
@@ -423,40 +427,21 @@ std::string verdict_text(const RunResult& result) {
     if (result.verdict == RunVerdict::pass) {
         text += ack_gap_line(result, "  ");
     }
-    text += excuse_text(excuses_of(result));
-    constexpr std::size_t shown_max = 3;
-    std::vector<std::string_view> rules;  // whose ids this text prints
-    if (!result.violated.empty()) {
-        rules.push_back(result.violated.front());
-    }
-    for (std::size_t i = 0; i < std::min(result.violations.size(), shown_max); ++i) {
-        const Violation& violation = result.violations[i];
-        broker::append_text(text, "  {} at event {}, {}: {}\n", violation.id, violation.event,
-                            seconds(violation.time.nanoseconds()), violation.text);
-        text += i == 0 ? exhibit_text(violation.exhibit, "    ") : "";
-        rules.push_back(violation.id);
-    }
-    if (result.stuck) {
-        broker::append_text(text, "  STUCK {}: {}\n", result.stuck->id, result.stuck->text);
-        text += result.violations.empty() ? exhibit_text(result.stuck->exhibit, "    ") : "";
-        rules.push_back(result.stuck->id);
-    }
+    text += violation_lines(result, Detail::brief);
     if (!result.judgement.anomalies.empty()) {
         const reports::Finding& first = result.judgement.anomalies.front();
         std::size_t const same = result.judgement.count(first.code);
         broker::append_text(text, "  {} {}: {}{}\n", reports::code_name(first.code), same,
                             reports::in_words(first),
                             same > 1 ? fmt::format(" (and {} more)", same - 1) : "");
-        rules.push_back(reports::code_name(first.code));
     }
-    reports::Document cause{reports::Document::Text{"  "}};
+    Document cause{Document::Text{"  "}};
     reports::write_cause(cause, result.diagnosis);
-    text += cause.finish();
-    text += legend_text(rules);
+    write_legend(cause, result);
     if (!result.signature.empty()) {
-        broker::append_text(text, "  signature {}\n", result.signature);
+        cause.fact("signature", {result.signature});
     }
-    return text;
+    return text + cause.finish();
 }
 
 std::string failure_text(const RunResult& result) {
@@ -467,9 +452,12 @@ std::string closing_block(const RunResult& result, const std::string& path,
                           const std::string& bundle) {
     std::string const run = path.empty() ? shell_quoted(bundle) : typed_run(path, result.seed);
     std::string const what = bundle.empty() ? run : shell_quoted(bundle);
-    std::string text = failure_text(result);
+    Document offers{Document::Text{}};
     auto const offer = [&](bool applies, std::string_view purpose, const std::string& words) {
-        text += applies ? fmt::format("to {}:\n    {} {}\n", purpose, program_call(), words) : "";
+        if (applies) {
+            offers.command(fmt::format("to {}", purpose),
+                           fmt::format("{} {}", program_call(), words));
+        }
     };
     // A run that hangs or crashes can be replayed only up to its last event.
     bool const is_lost = result.verdict == RunVerdict::fail && result.ended_by_watch;
@@ -483,12 +471,12 @@ std::string closing_block(const RunResult& result, const std::string& path,
     offer(has_story, "explain it", "explain " + what);
     offer(!is_lost, "see it in a browser", "report " + what);
     if (has_story && program_call() == call_in_checkout && result.system.empty()) {
-        text += "to rank the functions that may cause it, after another build:\n    ./dev locate " +
-                what + "\n";
+        offers.command("to rank the functions that may cause it, after another build",
+                       "./dev locate " + what);
     }
     offer(has_story, "shrink it", "shrink " + what);
     offer(true, "reproduce it", "replay " + run);
-    return text;
+    return failure_text(result) + offers.finish();
 }
 
 }  // namespace brokersim

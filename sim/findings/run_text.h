@@ -45,8 +45,7 @@ std::string closing_block(const RunResult& result, const std::string& path,
 using FaultTotals = std::map<std::string, reports::FaultSums>;
 /// A table of how often each kind was planned, fired, and took effect.
 std::string fault_table(const FaultTotals& faults, std::uint64_t seeds);
-/// The fault totals as a JSON line: {"kind": [scheduled, fired, effective, seeds that planned it,
-/// seeds in which it took effect]}.
+/// The fault totals as a JSON line, with reports::fault_sums_json().
 std::string fault_line(const std::string& scenario, std::uint64_t seeds, const FaultTotals& faults);
 
 /// How often each check was made over these seeds, as a JSON line: {"id": times}.

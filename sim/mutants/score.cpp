@@ -62,14 +62,19 @@ std::string seeds_text(std::uint64_t seeds, std::uint64_t budget) {
 using Json = nlohmann::ordered_json;
 using reports::StoredMembers;
 
-Json head(std::string_view type) {
-    return Json{{"v", 1}, {"type", std::string{type}}};
-}
-
 /// Missing values are null.
 Json or_null(const std::string& text) {
     return text.empty() ? Json(nullptr) : Json(text);
 }
+
+/// A line about one mutant, with further members.
+std::string mutant_line(const PatchFile& patch, const Json& members) {
+    Json json = {{"id", or_null(patch.id)}, {"name", patch.name}, {"tier", name_of(patch.tier)}};
+    json.update(members);
+    return reports::typed_line("mutant", json);
+}
+
+constexpr const char* score_columns = "{:<6}{:<31} {:<9}{:>7}  {:>13}  {:<18}{:<22}{:>8}  {}\n";
 
 }  // namespace
 
@@ -177,9 +182,8 @@ std::vector<std::string> differences(const MutantScore& now, const AcceptedScore
 }
 
 std::string score_head() {
-    return fmt::format("{:<6}{:<31} {:<9}{:>7}  {:>13}  {:<18}{:<22}{:>8}  {}\n", "id", "name",
-                       "tier", "found", "seeds p50/p95", "first detector", "history", "virtual",
-                       "minimal");
+    return fmt::format(score_columns, "id", "name", "tier", "found", "seeds p50/p95",
+                       "first detector", "history", "virtual", "minimal");
 }
 
 std::string score_line(const MutantScore& score, const AcceptedScore* accepted) {
@@ -196,8 +200,7 @@ std::string score_line(const MutantScore& score, const AcceptedScore* accepted) 
                                  ? "-"
                                  : fmt::format("{}.{:02} s", score.virtual_ns / ms / 1000,
                                                score.virtual_ns / ms % 1000 / 10);
-    return fmt::format("{:<6}{:<31} {:<9}{:>7}  {:>13}  {:<18}{:<22}{:>8}  {}\n",
-                       or_dash(figures.id), figures.name, figures.tier,
+    return fmt::format(score_columns, or_dash(figures.id), figures.name, figures.tier,
                        fmt::format("{}/{}", figures.found, figures.campaigns), seeds, detector,
                        or_dash(figures.history), time,
                        figures.minimal ? text_of(*figures.minimal) : "-");
@@ -266,33 +269,23 @@ std::string to_json(const Scoreboard& board) {
 }
 
 std::string list_line(const PatchFile& patch, const std::string& scenario, bool built) {
-    Json json = head("mutant");
-    json["id"] = or_null(patch.id);
-    json["name"] = patch.name;
-    json["tier"] = std::string{name_of(patch.tier)};
-    json["title"] = patch.title;
-    json["story"] = patch.story;
-    json["source"] = patch.source;
-    json["needs"] = patch.needs;
-    json["trigger"] = patch.trigger;
-    json["detectors"] = patch.detectors;
-    json["target"] = patch.target;
-    json["scenario"] = scenario;
-    json["budget"] = patch.seeds_max();
-    json["built"] = built;
-    return reports::json_text(json);
+    return mutant_line(patch, {{"title", patch.title},
+                               {"story", patch.story},
+                               {"source", patch.source},
+                               {"needs", patch.needs},
+                               {"trigger", patch.trigger},
+                               {"detectors", patch.detectors},
+                               {"target", patch.target},
+                               {"scenario", scenario},
+                               {"budget", patch.seeds_max()},
+                               {"built", built}});
 }
 
 std::string score_json(const MutantScore& score, const AcceptedScore* accepted) {
     constexpr std::int64_t ms = 1'000'000;
     const AcceptedScore& figures = score.figures;
     bool const known = accepted != nullptr && accepted->scenario == figures.scenario;
-    Json json = head("mutant");
-    json["id"] = or_null(figures.id);
-    json["name"] = figures.name;
-    json["tier"] = figures.tier;
-    json["scenario"] = figures.scenario;
-    json["detected"] = score.is_found();
+    Json json = {{"scenario", figures.scenario}, {"detected", score.is_found()}};
     json["campaigns"] = {
         {"run", figures.campaigns}, {"found", figures.found}, {"seeds", score.seeds}};
     json["budget"] = figures.budget;
@@ -318,22 +311,15 @@ std::string score_json(const MutantScore& score, const AcceptedScore* accepted) 
     }
     json["false_alarms"] = alarms;
     json["repro"] = or_null(score.repro);
-    return reports::json_text(json);
+    return mutant_line(score.patch, json);
 }
 
 std::string unmeasured_json(const PatchFile& patch, std::string_view state, std::string_view why) {
-    Json json = head("mutant");
-    json["id"] = or_null(patch.id);
-    json["name"] = patch.name;
-    json["tier"] = std::string{name_of(patch.tier)};
-    json["detected"] = nullptr;
-    json["state"] = std::string{state};
-    json["why"] = std::string{why};
-    return reports::json_text(json);
+    return mutant_line(patch, {{"detected", nullptr}, {"state", state}, {"why", why}});
 }
 
 std::string to_json(const MutantsSummary& summary) {
-    Json json = head("summary");
+    Json json;
     json["tiers"] = Json::object();
     for (const auto& [tier, count] : summary.tiers) {
         json["tiers"][tier] = {{"found", count.found}, {"of", count.of}};
@@ -345,7 +331,7 @@ std::string to_json(const MutantsSummary& summary) {
     json["differences"] = summary.differences;
     json["seed"] = fmt::format("{:#x}", summary.seed);
     json["exit_code"] = summary.code;
-    return reports::json_text(json);
+    return reports::typed_line("summary", json);
 }
 
 std::optional<MinimalSize> parse_shrunk(const std::string& output) {
