@@ -2,6 +2,7 @@
 #include "reports/pages/jepsen.h"
 
 #include "files/escape.h"
+#include "reports/history/op_names.h"
 #include "reports/history/pairing.h"
 
 #include <fmt/format.h>
@@ -34,20 +35,6 @@ std::string edn_quoted(std::string_view raw) {
         }
     }
     return out + '"';
-}
-
-std::string_view keyword(OpType type) {
-    switch (type) {
-        case OpType::invoke:
-            return ":invoke";
-        case OpType::ok:
-            return ":ok";
-        case OpType::fail:
-            return ":fail";
-        case OpType::info:
-            return ":info";
-    }
-    return "";
 }
 
 /// Maps every client to its Jepsen processes.
@@ -139,8 +126,8 @@ private:
     void line(OpType type, std::string_view process, std::string_view f, std::string_view value,
               std::string_view more) {
         text_ +=
-            fmt::format("{{:index {}, :time {}, :type {}, :process {}, :f :{}, :value {}{}}}\n",
-                        index_++, time_, keyword(type), process, f, value, more);
+            fmt::format("{{:index {}, :time {}, :type :{}, :process {}, :f :{}, :value {}{}}}\n",
+                        index_++, time_, word_for(type), process, f, value, more);
     }
 
     void client_line(OpType type, std::uint32_t process, std::string_view f, std::string_view value,
