@@ -166,7 +166,8 @@ bool ReplicaFiles::pass_over(bool durably) {
     bool changed = false;
     std::optional<SegmentId> wanted;  // by the chain so far; the newest segment begins it
     std::optional<SegmentId> newest;
-    bool awaits_header = false;  // a sync, not a link, will add that segment
+    // A segment is skipped until a sync makes its header durable, so the chain's end is unknown.
+    bool awaits_header = false;
     for (auto segment = segments.rbegin(); segment != segments.rend(); ++segment) {
         bool& passed = durably ? segment->passed_over_durably : segment->passed_over;
         if (!(durably ? segment->linked_durably : segment->linked)) {
