@@ -7,6 +7,9 @@
 
 #include "sim/kernel/workload.h"
 
+#include <functional>
+#include <string>
+
 namespace brokersim {
 
 /// How a run has ended.
@@ -23,6 +26,8 @@ struct Ending {
     /// False for brokers whose own settings, not the faults, may have starved the workload.
     bool faults_excuse = true;
     bool has_probes = true;  // the brokers have reported theirs
+    /// Describes how the clients' own counts differ from the history; empty if they do not.
+    std::function<std::string()> imbalance = {};
 };
 
 class PhasedRun {

@@ -2,6 +2,7 @@
 #include "sim/run/linked_broker.h"
 
 #include "sim/run/play.h"
+#include "sim/run/verdict.h"
 #include "sim/world/world.h"
 
 namespace brokersim {
@@ -21,7 +22,7 @@ RunResult play_broker(const Scenario& scenario, const RunConfig& config, const R
     Ending const ending = world.report(end, result);
     conclude(scenario, options,
              {world, end, ending, world.violations(), world.recorder().history(),
-              spilling.file != nullptr, [&world] { return world.imbalance(); }},
+              spilling.file != nullptr},
              result);
     return result;
 }

@@ -289,6 +289,28 @@ void withhold_pass(const ExpectSpec& expect, RunResult& result) {
     }
 }
 
+/// Lists the symptoms of the run. Call after decide(), while the world still exists.
+void collect_symptoms(const Violations& violations, bool hung, RunResult& result) {
+    if (!result.violations.empty()) {
+        result.symptoms = violations.symptoms();
+    }
+    if (result.stuck || hung) {
+        add_symptom(result.symptoms, "stuck", violations.examine());
+    }
+    // The code examined last. Findings are sorted, so each code is examined once, not per finding.
+    std::string_view examined;
+    for (const reports::Finding& finding : result.judgement.anomalies) {
+        std::string_view const code = reports::code_name(finding.code);
+        if (code != examined) {
+            add_symptom(result.symptoms, code, violations.examine());
+            examined = code;
+        }
+    }
+    if (result.symptoms.empty() && !result.violated.empty()) {
+        add_symptom(result.symptoms, result.violated.front(), {});
+    }
+}
+
 }  // namespace
 
 void complete_header(const Scenario& scenario, const RunConfig& config, reports::History& history) {
@@ -356,6 +378,13 @@ void decide(const Scenario& scenario, const PhasedRun& run, const reports::Histo
     if (ending.hung) {
         add_once(result.violated, "L5");
     }
+    // A violation may explain why the world's counts differ from the history. Without one, the
+    // harness has a bug.
+    if (result.violated.empty() && ending.imbalance) {
+        if (std::string const imbalance = ending.imbalance(); !imbalance.empty()) {
+            result.add_void(VoidReason::broken_accounting, "broken accounting: " + imbalance);
+        }
+    }
     if (!result.violated.empty() || !result.void_reasons.empty()) {
         result.verdict =
             result.violated.empty() || is_unbalanced ? RunVerdict::void_run : RunVerdict::fail;
@@ -376,6 +405,43 @@ void decide(const Scenario& scenario, const PhasedRun& run, const reports::Histo
     }
     result.verdict = reasons.empty() ? RunVerdict::pass : RunVerdict::inconclusive;
     withhold_pass(scenario.expect, result);
+}
+
+void conclude(const Scenario& scenario, const RunOptions& options, Played played,
+              RunResult& result) {
+    const RunConfig& config = played.loop.config;
+    const Trace& trace = played.loop.trace;
+    result.ended_by_watch = played.end == EventLoop::End::by_watch;
+    result.trace_hash = result.ended_by_watch ? 0 : trace.hash();
+    result.checkpoints = trace.checkpoints();
+    result.states = trace.states();
+    if (options.checks.invariants) {
+        result.violations = played.violations.list();
+        result.checks = played.violations.checks();
+    }
+    complete_header(scenario, config, played.history);
+    judge_run(scenario, options, played.loop, played.history, result);
+    if (!played.is_spilled) {
+        result.judgement.unpack();
+    }
+    if (needs_previous_version(config)) {
+        result.add_void(
+            VoidReason::fault_refused,
+            "a simulation has only the current broker; `live --previous-brokerd` plays versions");
+    }
+    if (played.end != EventLoop::End::complete && !played.ending.hung) {
+        result.inconclusive_reasons.push_back(fmt::format(
+            "the run was cut off after {} events ({}), at {} of {} s of virtual time",
+            result.events,
+            result.ended_by_watch ? "run.wall_limit, in processor time" : "run.max_events",
+            result.virtual_ns / 1'000'000'000, config.virtual_time.nanoseconds() / 1'000'000'000));
+    }
+    played.ending.has_traced_acks =
+        options.checks.invariants && result.excuses.empty() &&
+        !std::ranges::contains(config.producers, ProducerFlavour::implicit_ack,
+                               &ProducerConfig::flavour);
+    decide(scenario, played.loop, played.history, played.ending, result);
+    collect_symptoms(played.violations, played.ending.hung, result);
 }
 
 bool acked_without_append(const broker::Probes& probes) {

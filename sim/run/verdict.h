@@ -4,7 +4,7 @@
 #pragma once
 
 #include "reports/history.h"
-#include "sim/kernel/phased_run.h"
+#include "sim/kernel/event_loop.h"
 #include "sim/run.h"
 
 namespace brokersim {
@@ -20,6 +20,20 @@ void judge_run(const Scenario& scenario, const RunOptions& options, const Phased
 /// the run has failed.
 void decide(const Scenario& scenario, const PhasedRun& run, const reports::History& history,
             const Ending& ending, RunResult& result);
+
+/// The inputs of the verdict, from the broker or from another system.
+struct Played {
+    const EventLoop& loop;
+    EventLoop::End end;
+    Ending ending;
+    const Violations& violations;
+    reports::History& history;
+    bool is_spilled = false;
+};
+
+/// Does all of the above for a simulated run.
+void conclude(const Scenario& scenario, const RunOptions& options, Played played,
+              RunResult& result);
 
 /// Rule I-02: whether a process acknowledged batches without ever completing an append. It is
 /// checked per process, because a log line that proves a write may come from another one. Retries

@@ -208,7 +208,8 @@ Ending World::report(End how, RunResult& result) const {
         .drained = cluster_.clients.drain().complete(),
         .hung = how != End::complete && (scheduler.empty() || cluster_events() > expected_events()),
         .all_excused = !result.excuses.empty() &&
-                       result.excuses.size() == cluster_.lives.user_partitions().size()};
+                       result.excuses.size() == cluster_.lives.user_partitions().size(),
+        .imbalance = [this, how] { return how == End::complete ? imbalance() : ""; }};
 }
 
 }  // namespace brokersim
