@@ -5,6 +5,8 @@
 #include "sim/devices/operation_text.h"
 #include "sim/kernel/machine.h"
 
+#include <fmt/core.h>
+
 #include <algorithm>
 
 namespace brokersim {

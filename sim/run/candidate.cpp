@@ -3,6 +3,7 @@
 
 #include "broker_core/base/hash.h"
 #include "scenarios/parser.h"
+#include "scenarios/src/format/run_config.h"
 #include "scenarios/writer.h"
 #include "sim/engine/run_watch.h"
 #include "sim/run/diagnose.h"

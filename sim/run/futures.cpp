@@ -3,6 +3,8 @@
 #include "sim/run/futures.h"
 
 #include "broker_core/base/hash.h"
+#include "faults/fault_type.h"
+#include "scenarios/src/format/run_config.h"
 #include "sim/observer.h"
 #include "sim/run/play.h"
 

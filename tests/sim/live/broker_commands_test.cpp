@@ -1,6 +1,7 @@
 // The commands with which users play faults on a cluster of their own.
 #include "sim/live/broker_commands.h"
 
+#include "faults/fault_type.h"
 #include "sim/process/exit_code.h"
 
 #include <catch2/catch.hpp>
