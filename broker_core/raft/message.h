@@ -33,8 +33,8 @@ struct Message {
     bool reject = false;               // of replies
     bool force = false;                // vote: the leader requested this election (thesis 4.2.3)
     bool declines_leadership = false;  // heartbeat_reply: the sender is full, or about to stop
-    /// heartbeat_reply: the sender's disk is full. append: a full disk keeps new records out, so
-    /// the follower may store these entries in its reserve.
+    /// heartbeat_reply: the sender's disk is full. append: the leader refuses new records until
+    /// some replica has freed space, so a full follower may store the entries in its reserve.
     bool short_of_space = false;
     DiskUuid from_disk;  // with `from`, identifies the sending member
     DiskUuid to_disk;  // with `to`, identifies the receiving member: another disk is another member
