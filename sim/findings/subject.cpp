@@ -6,6 +6,7 @@
 #include "reports/diagnosis/timeline.h"
 #include "reports/results/upgrade.h"
 #include "scenarios/parser.h"
+#include "scenarios/src/format/extends.h"
 #include "scenarios/writer.h"
 #include "sim/findings/run_text.h"
 #include "sim/planted/mutant.h"
@@ -217,7 +218,7 @@ Subject find_subject(const SubjectWords& words) {
     }
     refuse_folder_of_bundles(name);
     std::string const path = scenario_file(name);
-    Text const read = value_or_fail(read_text(split_child(path).path), ExitCode::cannot_judge,
+    Text const read = value_or_fail(text_of_file(split_child(path).path), ExitCode::cannot_judge,
                                     "cannot read " + name);
     if (std::string_view const other = describe(kind_of(read.text)); !other.empty()) {
         fail_with(ExitCode::usage, "{} is {}", name, other);

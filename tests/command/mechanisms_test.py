@@ -37,10 +37,12 @@ IN_SWARM = {"replaced_entry_counted": "quick-swarm"}
 
 def scenario_of(tmp_path, bug, mechanism):
     """(file, seeds at most)."""
-    header = Path(ROOT, "faults/mutants", f"{bug}.patch").read_text()
+    patch = Path(ROOT, "faults/mutants", f"{bug}.patch")
     library = Path(ROOT, "scenarios/library")
     if mechanism not in IN_SWARM:
-        return library / re.search(r"# scenario: (\S+)", header).group(1), 100
+        if "\n# canary: " in patch.read_text():
+            return patch, 100
+        return library / re.search(r"# scenario: (\S+)", patch.read_text()).group(1), 100
     path = tmp_path / f"{bug}.json"
     path.write_text(json.dumps({
         "format": 1, "name": bug, "why": "A test.", "plant": [bug],
