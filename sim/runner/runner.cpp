@@ -149,7 +149,9 @@ SeedOutcome Runner::report(SeedRequest request, SeedOutcome first, const std::st
     if (again.end) {
         first.bundle_error = again.end->text;
     }
-    return again.end ? first : again;
+    // A system that is not deterministic may play another run, and even pass.
+    bool const repeats = !again.end && again.result.violated == first.result.violated;
+    return repeats ? again : first;
 }
 
 std::optional<SeedRequest> request_for(const LoadedScenario& loaded) {
