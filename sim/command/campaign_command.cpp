@@ -110,7 +110,7 @@ void add_campaign_command(CommandLine& line) {
 
     static bool quiet = false;
     CLI::App& command =
-        line.add("campaign", "run many seeds of many scenarios in worker processes", [&] {
+        line.add("campaign", "run many seeds of many scenarios in parallel", [&] {
             words.has_seed = campaign.seed.has_value();
             bool const named = line.is_given("--shard-index") || line.is_given("--shard-count");
             if (named && !line.is_given("--shard")) {
