@@ -11,7 +11,13 @@
 namespace brokersim {
 namespace {
 
+/// Visible ASCII, except for the character with which a CI command may begin inside a line.
+constexpr bool is_plain(char c) {
+    return c > ' ' && c <= '~' && c != '#';
+}
+
 /// Names the bytes that are no UTF-8, and each character for which hides(code, rest) holds.
+/// It does not ask about plain ASCII that follows plain ASCII.
 template <class Hides>
 std::string with_names(std::string_view text, Notation notation, Hides hides) {
     std::string shown;
@@ -20,7 +26,7 @@ std::string with_names(std::string_view text, Notation notation, Hides hides) {
         gunichar const code =
             byte == 0 ? 0 : g_utf8_get_char_validated(&text.front(), std::ssize(text));
         bool const is_valid = g_unichar_validate(code) != 0;
-        std::size_t const size = is_valid ? static_cast<std::size_t>(g_utf8_skip[byte]) : 1;
+        std::size_t size = is_valid ? static_cast<std::size_t>(g_utf8_skip[byte]) : 1;
         bool const is_hidden = hides(code, text);
         if (!is_valid) {
             shown += notation == Notation::json ? "\\ufffd" : fmt::format("<{:02X}>", byte);
@@ -28,6 +34,9 @@ std::string with_names(std::string_view text, Notation notation, Hides hides) {
             shown += notation == Notation::json ? fmt::format("\\u{:04x}", code)
                                                 : fmt::format("<U+{:04X}>", code);
         } else {
+            while (is_plain(text.front()) && size < text.size() && is_plain(text[size])) {
+                ++size;
+            }
             shown += text.substr(0, size);
         }
         text.remove_prefix(size);

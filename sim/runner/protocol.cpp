@@ -60,7 +60,6 @@ void members(StoredMembers& json, SeedOutcome& outcome) {
     counts_member(json, "probe_counts", outcome.details.probes);
     json.sparse("notes", outcome.details.notes);
     json.sparse("unstarted_steps", outcome.details.unstarted_steps);
-    json.sparse("json_line", outcome.json_line);
     json.sparse("report", outcome.report);
     json.sparse("text", outcome.text);
     json.sparse("feedback", outcome.feedback);
@@ -69,8 +68,9 @@ void members(StoredMembers& json, SeedOutcome& outcome) {
 
 namespace {
 
-/// A history may have gigabytes, so it follows the JSON as it is, with this for each line break.
-constexpr char history_break = '\x1e';
+/// The line for `--json` and the history, which may have gigabytes, are JSON already. So they
+/// follow the outcome as they are, with this for each line break.
+constexpr char line_break = '\x1e';
 
 template <class Message>
 Message decode(std::string_view line) {
@@ -103,8 +103,9 @@ std::string encode(const SeedRequest& request) {
 }
 
 std::string encode(const SeedOutcome& outcome) {
-    std::string line = reports::json_text(StoredMembers::write(outcome)) + history_break;
-    std::ranges::replace_copy(outcome.history, std::back_inserter(line), '\n', history_break);
+    std::string line = reports::json_text(StoredMembers::write(outcome)) + line_break +
+                       outcome.json_line + line_break;
+    std::ranges::replace_copy(outcome.history, std::back_inserter(line), '\n', line_break);
     return line;
 }
 
@@ -113,10 +114,15 @@ SeedRequest decode_request(std::string_view line) {
 }
 
 SeedOutcome decode_outcome(std::string_view line) {
-    std::size_t const end = std::min(line.find(history_break), line.size());
-    auto outcome = decode<SeedOutcome>(line.substr(0, end));
-    outcome.history = line.substr(std::min(end + 1, line.size()));
-    std::ranges::replace(outcome.history, history_break, '\n');
+    auto const take_part = [&line] {
+        std::string_view const part = line.substr(0, line.find(line_break));
+        line.remove_prefix(std::min(part.size() + 1, line.size()));
+        return part;
+    };
+    auto outcome = decode<SeedOutcome>(take_part());
+    outcome.json_line = take_part();
+    outcome.history = line;
+    std::ranges::replace(outcome.history, line_break, '\n');
     return outcome;
 }
 
