@@ -53,9 +53,11 @@ def test_findings_of_four_shards_replay_from_their_bundles_alone(tmp_path):
         while killed.poll() is None and not list(parts[0].glob("corpus-*.jsonl")):
             time.sleep(0.05)
         killed.send_signal(signal.SIGKILL)
-    assert run("campaign", "--resume", "-q", "--budget", "1s", "--out", parts[0]).returncode == 1
+    resumed = run("campaign", "--resume", "-q", "--budget", "2m", "--fail-fast", "--out", parts[0])
+    assert resumed.returncode == 1
     for i in (1, 2, 3):
-        assert campaign(parts[i], *words(i, "2s"), scenarios=[scenario]).returncode == 1
+        done = campaign(parts[i], *words(i, "2m"), "--fail-fast", scenarios=[scenario])
+        assert done.returncode == 1
 
     night = tmp_path / "night"
     assert run("merge", *parts, "--out", night).returncode == 1

@@ -96,7 +96,9 @@ class TestIncludeRules:
 
     def test_every_room_of_the_simulator_stands_in_the_table(self):
         rooms = {path.name for path in (sources.ROOT / "sim").iterdir() if path.is_dir()}
-        assert rooms == set(includes.ROOMS) | {"systems"}
+        assert rooms == set(includes.ROOMS) | {"systems", "harness"}
+        public = (sources.ROOT / "sim/harness").iterdir()
+        assert all(f"sim/harness/{path.name}" in includes.PUBLIC for path in public)
 
 
 class TestLibraryRules:
