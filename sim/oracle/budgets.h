@@ -58,6 +58,8 @@ BUDGET(undo_records, "L8.undo", 0,
        "keeps {0} undo records for committed entries of {1}")
 BUDGET(connections, "L8.connections", 1,  // for each open one
        "keeps the state of {0} connections")
+BUDGET(open_requests, "L8.connections", 1,  // for each response that it owes
+       "counts {0} requests as unanswered")
 BUDGET(idle_connection_bytes, "L8.connections", 0,
        "counts {0} bytes for connections without a request")
 BUDGET(expired_producers, "L8.producers", tuning.broker.idle_producers,

@@ -137,13 +137,17 @@ void check_memory(Oracle& oracle, const Host& host) {
         charge(oracle.violations(), oracle.config.tuning, budget, {used, host.number, name, units});
     };
     std::uint64_t open = 0;
+    std::uint64_t owed = 0;        // responses
+    bool has_silent = false;       // no response tells when a request with acks=0 is over
     std::uint64_t idle_bytes = 0;  // that it holds for connections on which it owes nothing
     for (std::uint32_t id = 0; id < oracle.network.connections().attempts(); ++id) {
         const Connection& one = oracle.network.connections().at(id);
-        open +=
-            one.known_to_broker && one.broker == host.index() && one.incarnation == host.incarnation
-                ? 1U
-                : 0U;
+        if (one.known_to_broker && one.broker == host.index() &&
+            one.incarnation == host.incarnation) {
+            ++open;
+            owed += one.arrived;
+            has_silent = has_silent || one.took_silent;
+        }
         if (id < host.network.memory.size() && one.reaches(host.incarnation) &&
             one.known_to_broker && one.expected.empty() && one.read) {
             const broker::Network::Held& held = host.network.memory[id].held;
@@ -152,6 +156,7 @@ void check_memory(Oracle& oracle, const Host& host) {
     }
     broker::NodeMetrics const metrics = host.node()->metrics();
     count(budgets::connections, metrics.connections, {}, open);
+    count(budgets::open_requests, has_silent ? 0 : metrics.requests_unanswered, {}, owed);
     count(budgets::idle_connection_bytes, idle_bytes);
     if (!has_stored_logs(host, oracle.topics)) {
         return;
