@@ -59,6 +59,9 @@ public:
     /// Drops all damage of a deleted file.
     void forget(std::uint32_t inode);
 
+    /// How many of these bytes come before the first one that cannot be read.
+    [[nodiscard]] std::uint64_t readable(std::uint32_t inode, std::uint64_t offset,
+                                         std::uint64_t length) const;
     /// Applies the damage to `content`, which was read at `offset`. Shortens it before the first
     /// unreadable byte. Returns false if the read fails because its very first byte is unreadable.
     bool read(std::uint32_t inode, std::uint64_t offset, Bytes& content);
@@ -103,9 +106,6 @@ private:
         std::uint64_t count;
     };
     void count(std::uint32_t element);
-    /// How many of these bytes come before the first one that cannot be read.
-    [[nodiscard]] std::uint64_t readable(std::uint32_t inode, std::uint64_t offset,
-                                         std::uint64_t length) const;
     /// Counts a read that failed at `offset`, and marks the responsible faults as effective.
     void fail_at(std::uint32_t inode, std::uint64_t offset);
 

@@ -40,6 +40,10 @@ broker::Result<Bytes> OperationRunner::read(std::string_view name, std::uint64_t
     if (faults_.errors.any()) {
         length -= faults_.errors.cut_short(DiskErrorKind::short_read, length, short_random_);
     }
+    if (faults_.damage.any() && length > 0) {
+        // Copy no more than the read returns: a broker may try a large file sector by sector.
+        length = std::max<std::uint64_t>(faults_.damage.readable(*inode, offset, length), 1);
+    }
     Bytes content = file.read(offset, length);
     if (faults_.damage.any() && !faults_.damage.read(*inode, offset, content)) {
         return broker::fail(ErrorCode::io_error, "disk: a sector cannot be read");

@@ -77,6 +77,17 @@ TEST_CASE("damage: a file reads as damaged until the fault is healed", "[sim]") 
     CHECK_FALSE(at.disk.files().is_damaged());
 }
 
+TEST_CASE("damage: a read costs no memory for the bytes behind an unreadable one", "[sim]") {
+    constexpr std::uint64_t beyond_memory = std::uint64_t{1} << 46U;
+    TwoFiles at{1};
+    at.disk.truncate(OpId{12}, at.log, beyond_memory);
+    at.complete_all();
+    at.disk.faults().damage.hide(7, at.inode(log_name), 2, 1);
+
+    CHECK(text_of(at.disk.read(log_name, 0).value()) == "aa");
+    CHECK_FALSE(at.disk.read(log_name, 2));
+}
+
 TEST_CASE("damage: a correct read counts as a chance, not as an effect", "[sim]") {
     TwoFiles at{1};
     at.disk.faults().damage.show(7, at.inode(log_name), 0, bytes_of("aa"));
