@@ -315,6 +315,7 @@ private:
     /// Takes the target out of the cluster.
     void leave(Batches& committed) {
         committed_in_ = replica().raft().log().last_term();
+        omit_compacted(op_.host(), committed);  // a process may end at once, and its log with it
         std::uint64_t const way = op_.random.below(4);
         op_.host().is_cut_off = true;
         if (way == 0) {
