@@ -109,23 +109,22 @@ void add_campaign_command(CommandLine& line) {
     static bool fail_fast = false;
 
     static bool quiet = false;
-    CLI::App& command =
-        line.add("campaign", "run many seeds of many scenarios in parallel", [&] {
-            words.has_seed = campaign.seed.has_value();
-            bool const named = line.is_given("--shard-index") || line.is_given("--shard-count");
-            if (named && !line.is_given("--shard")) {
-                words.shard.clear();  // --shard came from BROKERSIM_SHARD; the command line wins
-            }
-            auto const shard = find_shard(words, environment);
-            if (!shard) {
-                throw CLI::ValidationError("--shard", shard.error());
-            }
-            require_written(confirm_shard(*shard, environment), "TEST_SHARD_STATUS_FILE");
-            campaign.shard = *shard;
-            campaign.failures_max = fail_fast ? 1 : campaign.failures_max;
-            campaign.runner.progress = quiet ? "none" : campaign.runner.progress;
-            return run_campaign(campaign);
-        });
+    CLI::App& command = line.add("campaign", "run many seeds of many scenarios in parallel", [&] {
+        words.has_seed = campaign.seed.has_value();
+        bool const named = line.is_given("--shard-index") || line.is_given("--shard-count");
+        if (named && !line.is_given("--shard")) {
+            words.shard.clear();  // --shard came from BROKERSIM_SHARD; the command line wins
+        }
+        auto const shard = find_shard(words, environment);
+        if (!shard) {
+            throw CLI::ValidationError("--shard", shard.error());
+        }
+        require_written(confirm_shard(*shard, environment), "TEST_SHARD_STATUS_FILE");
+        campaign.shard = *shard;
+        campaign.failures_max = fail_fast ? 1 : campaign.failures_max;
+        campaign.runner.progress = quiet ? "none" : campaign.runner.progress;
+        return run_campaign(campaign);
+    });
     command.add_option("scenario", campaign.selection.names,
                        "files, folders or names (default: the library)");
     add_time(command, "--budget", campaign.budget_ns, "time limit: 90s, 10m, 8h");

@@ -59,5 +59,8 @@ def test_completion(tmp_path, shell):
     for line in CASES:
         done = must(*command_for(shell, prefix / "share", f"brokersim {line}"), cwd=there,
                     PATH=f"{prefix}/bin:{os.environ['PATH']}", HOME=str(tmp_path), TERM="dumb")
-        offered[line] = {offer.split("\t")[0] for offer in done.stdout.splitlines() if offer}
+        # If no word begins so, fish adds those whose description has the letters.
+        begins = line.split()[-1] if shell == "fish" else ""
+        offered[line] = {offer.split("\t")[0] for offer in done.stdout.splitlines()
+                         if offer and offer.startswith(begins)}
     assert offered == CASES
