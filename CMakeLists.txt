@@ -179,6 +179,13 @@ function(brokersim_compile_fast target)
     endif()
 endfunction()
 
+# brokersim_reflects(SOURCE): it includes sim/engine/fields.h, for which GCC needs C++26.
+function(brokersim_reflects source)
+    set_source_files_properties(${source} PROPERTIES
+        SKIP_UNITY_BUILD_INCLUSION ON SKIP_PRECOMPILE_HEADERS ON
+        COMPILE_OPTIONS "$<$<CXX_COMPILER_ID:GNU>:-std=c++26;-freflection;-Og>")
+endfunction()
+
 # brokersim_units(NAME SIZE PATH...): forms units of about SIZE sources, in their order. The global
 # property "unit of PATH" names the sources that are compiled with PATH.
 function(brokersim_units name size)

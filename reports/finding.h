@@ -9,6 +9,7 @@
 #include <functional>
 #include <iosfwd>
 #include <memory>
+#include <source_location>
 #include <span>
 #include <string>
 #include <string_view>
@@ -220,6 +221,8 @@ struct Judgement {
     /// of each code. If it is nullptr, those lists are complete.
     std::shared_ptr<const PackedFindings> packed{};
     std::vector<GroupAccount> groups{};  // ordered by name
+    /// By code: the line of the judge that has reported it.
+    std::array<std::source_location, code_count> sources{};
 
     /// The number of findings with that code; probes such as `judge.lost_excused` use it.
     [[nodiscard]] std::size_t count(Code code) const;

@@ -22,6 +22,7 @@ namespace brokersim {
 using broker::ByteSpan;
 
 class DiskTruth;
+class Machines;
 struct Connection;
 struct ElementState;
 struct RequestTag;
@@ -45,8 +46,11 @@ public:
 
     /// The world is constructed; both stay valid to the end of the run.
     virtual void begin(const broker::Topics& /*topics*/, const DiskTruth& /*truth*/) {}
+    /// Follows begin(), for any system. They stay valid to the end of the run.
+    virtual void on_machines(const Machines& /*machines*/) {}
     /// Event `number` is about to be handled.
     virtual void on_event(std::uint64_t /*number*/, Time /*time*/, const Work& /*work*/) {}
+    virtual void after_event() {}
     virtual void on_phase(std::string_view /*name*/) {}
     /// A client sends a request frame, with its length field.
     virtual void on_request_sent(std::uint32_t /*connection*/, const Connection& /*of*/,

@@ -24,6 +24,13 @@ struct ExcerptOptions {
     std::size_t rows_min = 400'000;  // a story with fewer rows is kept whole
 };
 
+/// What a bundle has recorded of a run, and would take further runs to find again.
+struct Recalled {
+    std::uint64_t trace_hash = 0;
+    std::string signature;
+    std::optional<reports::NeededFaults> needed;  // only its ids, and whether they are minimal
+};
+
 struct RunOptions {
     Checks checks;
     bool judge = true;
@@ -49,6 +56,7 @@ struct RunOptions {
     std::size_t states_max = SIZE_MAX;         // the most states that `keep_states` keeps
     /// If the cluster stalls, plays the run again with fewer faults, for Diagnosis::needed.
     bool find_needed_faults = false;
+    std::optional<Recalled> recalled;  // has no effect on a run with another trace hash
 };
 
 /// Runs and judges. Depends on nothing but its arguments, and threads may call it at the same time.

@@ -9,6 +9,7 @@
 #include "broker_core/base/time.h"
 
 #include <cstdint>
+#include <source_location>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -22,9 +23,19 @@ public:
     TraceSink& operator=(const TraceSink&) = delete;
     virtual ~TraceSink() = default;
     virtual void line(std::uint64_t event, broker::Time time, std::string_view text) = 0;
+    /// A line that the system under test has reported. source: "FILE:LINE".
+    virtual void reported(std::uint64_t event, broker::Time time, std::string_view text,
+                          std::string_view /*source*/) {
+        line(event, time, text);
+    }
     /// Whether the lines of this event are to be formatted.
     [[nodiscard]] virtual bool wants(std::uint64_t /*event*/) const { return true; }
 };
+
+/// "broker_core/raft/log.cpp:12"
+inline std::string source_text(const std::source_location& where) {
+    return where.line() == 0 ? "" : where.file_name() + (":" + std::to_string(where.line()));
+}
 
 class RunObserver;
 
@@ -68,6 +79,13 @@ public:
         if (sink_ != nullptr) {
             write(text);
         }
+    }
+    /// Whether a sink wants the lines of the present event.
+    [[nodiscard]] bool is_read() const { return sink_ != nullptr && sink_->wants(event_); }
+    [[nodiscard]] bool has_sink() const { return sink_ != nullptr; }
+    /// Requires is_read().
+    void report(std::string_view text, std::string_view source) {
+        sink_->reported(event_, time_, text, source);
     }
     [[nodiscard]] std::uint64_t hash() const { return broker::mix64(state_); }
     /// The state after every checkpoint_every events.

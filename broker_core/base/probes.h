@@ -5,7 +5,9 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <source_location>
 #include <string_view>
+#include <vector>
 
 namespace broker {
 
@@ -211,11 +213,23 @@ constexpr std::optional<Probe> probe_named(std::string_view name) {
     return std::nullopt;
 }
 
+struct ProbeHit {
+    Probe probe;
+    std::source_location where;
+};
+/// While it is set, it receives each probe that this thread reaches. The log of a replay shows
+/// them.
+inline constinit thread_local std::vector<ProbeHit>* probe_hits = nullptr;
+
 /// The counters of one node incarnation. Counting has no effect on the node.
 class Probes {
 public:
-    void reached(Probe probe, std::uint64_t times = 1) {
+    void reached(Probe probe, std::uint64_t times = 1,
+                 std::source_location where = std::source_location::current()) {
         counts_[static_cast<std::size_t>(probe)] += times;
+        if (probe_hits != nullptr && times > 0) [[unlikely]] {
+            list({probe, where});
+        }
     }
     [[nodiscard]] std::uint64_t count(Probe probe) const {
         return counts_[static_cast<std::size_t>(probe)];
@@ -229,6 +243,8 @@ public:
     friend bool operator==(const Probes&, const Probes&) = default;
 
 private:
+    [[gnu::cold, gnu::noinline]] static void list(ProbeHit hit) { probe_hits->push_back(hit); }
+
     std::array<std::uint64_t, probe_count> counts_{};
 };
 

@@ -6,6 +6,7 @@
 #include "broker_core/broker/fate.h"
 
 #include <cstdint>
+#include <source_location>
 
 namespace broker {
 
@@ -39,6 +40,7 @@ struct Fact {
     std::uint64_t number = 0;  // admin_*: of the request; accepted, fate: of the attempt
     Fate fate = Fate::unknown;
     const char* reason = nullptr;  // admin_refused, transfer_failed: static text
+    std::source_location where = std::source_location::current();
 };
 
 }  // namespace broker

@@ -37,8 +37,14 @@ struct PartitionEnv : ReplicaEnv {
     PartitionId partition;
 
     [[nodiscard]] const TopicConfig& topic() const { return topics.topic_of(partition); }
-    void report(FactKind kind, Term term, LogIndex index) const {
-        facts.push_back(Fact{kind, partition, term, index, index});
+    void report(FactKind kind, Term term, LogIndex index,
+                std::source_location where = std::source_location::current()) const {
+        facts.push_back({.kind = kind,
+                         .partition = partition,
+                         .term = term,
+                         .index = index,
+                         .last = index,
+                         .where = where});
     }
 };
 

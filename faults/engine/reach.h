@@ -328,6 +328,11 @@ public:
     /// Clients are numbered producers first, then consumers, members and the harness's own.
     [[nodiscard]] virtual std::uint32_t count() const = 0;
     [[nodiscard]] virtual std::uint32_t producers_count() const = 0;
+    /// As logs call it: "producer-1".
+    [[nodiscard]] virtual std::string name_of(std::uint32_t client) const {
+        return client < producers_count() ? "producer-" + std::to_string(client + 1)
+                                          : "client-" + std::to_string(client + 1);
+    }
     /// Makes a producer send its next message to the partition.
     virtual void send_next(std::uint32_t producer, std::uint32_t partition) = 0;
     /// All producers contact this host first from now on. Real clients choose by themselves.

@@ -4,9 +4,21 @@
 
 #include <algorithm>
 #include <array>
+#include <ranges>
 
 namespace brokersim {
+
+enum class Intercepted : std::uint8_t { datagram, request, response, disk_operation };
+
 namespace arg {
+
+constexpr auto next =
+    Argument<Intercepted>{"next", "what is due next at the target, or from it for a response"}.of(
+        "datagram request response disk_operation");
+constexpr auto skips =
+    Argument<std::uint32_t>{"skips", "how many of those in flight pass before it"}
+        .range(0, 1'000'000)
+        .omitted_if_default();
 
 constexpr auto destroys =
     Argument<bool>{
@@ -190,6 +202,84 @@ void check_flap(WrittenFault& fault) {
     }
 }
 
+/// Takes one thing that is in flight already out of the schedule, or moves it back.
+class Intercept final : public ActiveFault {
+public:
+    bool begin(FaultScene& scene) override {
+        constexpr std::array kinds = {WorkKind::datagram, WorkKind::request, WorkKind::response,
+                                      WorkKind::disk_done};
+        WorkKind const kind = kinds.at(std::to_underlying(scene[arg::next]));
+        bool const is_frame = kind == WorkKind::request || kind == WorkKind::response;
+        Connections& connections = scene.network.connections();
+        std::vector<std::pair<Time, Work>> due = scene.scheduler.pending();
+        std::erase_if(due, [&](const auto& one) {
+            const auto& [at, work] = one;
+            return work.kind != kind || at <= scene.now() ||
+                   !std::ranges::contains(
+                       scene.hosts, is_frame ? connections.at(work.target).broker : work.target);
+        });
+        if (due.size() <= scene[arg::skips]) {
+            return false;
+        }
+        Work const chosen = due[scene[arg::skips]].second;
+        delays_ = scene.element.lasts.has_value();
+        scene.effective = true;
+        if (delays_) {
+            is_frame ? delay_frames(scene, std::span{due}.subspan(scene[arg::skips]))
+                     : delay(scene, chosen);
+        } else if (is_frame) {
+            return connections.reset(chosen.target, kind == WorkKind::request) ||
+                   kind == WorkKind::response;
+        } else {
+            scene.network.datagrams().lose(chosen.payload);
+        }
+        return true;
+    }
+    bool end(FaultScene& scene) override {
+        if (slowed_) {
+            scene.machines.slowness(*slowed_).disk.remove(scene.index);
+        }
+        return true;
+    }
+    [[nodiscard]] bool lasting() const override { return delays_; }
+    [[nodiscard]] std::optional<Duration> look_again(const FaultScene& scene) override {
+        return scene.ask_again(ms / 10);
+    }
+
+private:
+    void delay(FaultScene& scene, const Work& chosen) {
+        scene.scheduler.postpone(*scene.element.lasts,
+                                 [&](const Work& work) { return work == chosen; });
+        if (chosen.kind == WorkKind::disk_done) {
+            slowed_ = chosen.target;  // by a factor of 1, so that no rule expects it to be quick
+            scene.machines.slowness(*slowed_).disk.add(scene.index, 1);
+        }
+    }
+    /// A connection keeps its order, so all that follows the first of these frames waits too.
+    static void delay_frames(FaultScene& scene, std::span<const std::pair<Time, Work>> frames) {
+        const Work& first = frames.front().second;
+        bool const is_request = first.kind == WorkKind::request;
+        WorkKind const close = is_request ? WorkKind::closed_node : WorkKind::closed_client;
+        scene.scheduler.postpone(*scene.element.lasts, [&](const Work& work) {
+            return work.target == first.target &&
+                   (work.kind == close || std::ranges::contains(frames | std::views::values, work));
+        });
+        Connection& connection = scene.network.connections().at(first.target);
+        Time& last = is_request ? connection.last_to_broker : connection.last_to_client;
+        last = last + *scene.element.lasts;
+    }
+
+    bool delays_ = false;
+    std::optional<std::uint32_t> slowed_;
+};
+
+void check_intercept(WrittenFault& fault) {
+    if (fault[arg::next] == Intercepted::disk_operation && !fault.written("", "for")) {
+        fault.m.error(fault.at + "/args/next", "SCN230", "a disk operation cannot be lost",
+                      R"(add "for" to hold it, or let it fail with write_error or sync_error)");
+    }
+}
+
 }  // namespace
 
 std::vector<FaultType> network_kinds() {
@@ -330,6 +420,15 @@ std::vector<FaultType> network_kinds() {
          .make = make<OnMessages>(LinkEffect::refuse),
          .swarm = {30, 50, 10, 100},
          .live = Live::own_brokers},
+        {.name = "intercept",
+         .text = "one message or disk operation in flight comes late, or without `for` is lost",
+         .traits = {lasts},
+         .placement = Placement::never,
+         .args = {arg::next, arg::skips},
+         .make = make<Intercept>(),
+         .delays_requests = [](const Element& element, Duration,
+                               Duration) { return element.lasts.value_or(Duration{}); },
+         .check = check_intercept},
     };
 }
 

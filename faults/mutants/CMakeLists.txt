@@ -8,7 +8,6 @@
 # Targets, none of them part of `all`:
 #   brokersim-NAME  the simulator with the bug; `mutants` builds all of these
 #   run-NAME        the same with only the command `run`, for brokersim-run
-#   debug-NAME      the same with line tables, for `replay --break-at`
 #   brokerd-NAME    the real broker with the bug, for `brokersim live`
 set(merge ${CMAKE_CURRENT_SOURCE_DIR}/merge.py)
 set(programs_folder ${PROJECT_BINARY_DIR}/sim/mutants)
@@ -22,7 +21,7 @@ function(brokersim_planted_program target unit main)
 endfunction()
 
 # brokersim_planted_unit(SOURCE RESULT): the object library with all bugs of the unit of SOURCE.
-# Its programs are RESULT_brokersim, RESULT_run, RESULT_debug and RESULT_brokerd.
+# Its programs are RESULT_brokersim, RESULT_run and RESULT_brokerd.
 function(brokersim_planted_unit source result)
     get_property(sources GLOBAL PROPERTY "unit of ${source}")
     if(NOT sources)  # the source is gone, which fails only the build of its bugs
@@ -55,7 +54,6 @@ function(brokersim_planted_unit source result)
 
     brokersim_planted_program(${unit}_brokersim ${unit} brokersim_main)
     brokersim_planted_program(${unit}_run ${unit} brokersim_run_main)
-    brokersim_planted_program(${unit}_debug ${unit} brokersim_main)
     brokersim_planted_program(${unit}_brokerd ${unit} brokerd_main)
     target_link_options(${unit}_run PRIVATE -Wl,--strip-debug)
     target_link_options(${unit}_brokerd PRIVATE -Wl,--strip-debug)
@@ -85,7 +83,7 @@ foreach(name IN LISTS names)
     if(by_dialogue)
         set_property(GLOBAL APPEND PROPERTY BROKERSIM_DIALOGUE_UNITS ${unit})
     endif()
-    foreach(kind brokersim run debug brokerd)
+    foreach(kind brokersim run brokerd)
         # If merge.py has left the bug out, grep prints the reason and the target fails.
         set(link ${programs_folder}/${kind}-${name})
         add_custom_command(OUTPUT ${link}

@@ -2,7 +2,6 @@
 #include "reports/diagnosis/diagnosis.h"
 
 #include "broker_core/base/hash.h"
-#include "broker_core/base/probes.h"
 #include "reports/diagnosis/explain.h"
 #include "reports/diagnosis/group_explanation.h"
 #include "reports/diagnosis/ladder.h"
@@ -341,44 +340,49 @@ private:
         }
     }
 
-    /// What the broker was doing when the rule broke, with the rarest probes of its last step.
+    /// What the broker was doing when the rule broke.
     [[nodiscard]] std::string step_words() const {
         const std::string& during = failure_.during;
-        std::string const text =
-            fmt::format("n{} {}", failure_.node,
-                        during == "disk"       ? "handled a disk completion"
-                        : during == "datagram" ? "handled a message from another broker"
-                        : during == "request"  ? "handled a request"
-                        : during == "timer"    ? "handled a timer"
-                                               : "made a step");
-        std::uint64_t event = 0;
-        std::vector<std::uint32_t> reached;
-        for (const Moment& moment : timeline_.moments) {
-            if (moment.change == Change::probes && moment.node == failure_.node &&
-                moment.event <= failure_.event) {
-                if (std::exchange(event, moment.event) != moment.event) {
-                    reached.clear();
-                }
-                std::ranges::copy_if(
-                    timeline_.probe_sets[moment.item], std::back_inserter(reached),
-                    [&](std::uint32_t probe) { return !std::ranges::contains(reached, probe); });
-            }
+        return fmt::format("n{} {}", failure_.node,
+                           during == "disk"       ? "handled a disk completion"
+                           : during == "datagram" ? "handled a message from another broker"
+                           : during == "request"  ? "handled a request"
+                           : during == "timer"    ? "handled a timer"
+                                                  : "made a step");
+    }
+
+    /// What the rule names comes first, since a message may only have been there.
+    [[nodiscard]] std::optional<std::uint32_t> partition() const {
+        if (failure_.index > 0 || failure_.partition > 0) {
+            return failure_.partition;
         }
-        std::ranges::stable_sort(reached, {},
-                                 [this](auto of) { return timeline_.probe_steps.at(of); });
-        std::vector<std::string> names;
-        for (std::uint32_t const probe : reached | std::views::take(2)) {
-            names.push_back(
-                fmt::format("{} ({})", broker::probe_names[probe], broker::probe_meanings[probe]));
+        std::string words = failure_.text;
+        for (const std::string& cell :
+             failure_.exhibit.rows | std::views::take(1) | std::views::join) {
+            words += " " + cell;
         }
-        return event == 0 ? text
-               : event == failure_.event
-                   ? fmt::format("{} and reached {}", text, fmt::join(names, ", "))
-                   : fmt::format("{}, having reached {} at event {}", text, fmt::join(names, ", "),
-                                 event);
+        if (std::optional<std::uint32_t> const named = timeline_.partition_in(words)) {
+            return named;
+        }
+        if (found_.group) {
+            return found_.group->partition ? found_.group->partition
+                                           : timeline_.offsets_partition();
+        }
+        if (!found_.messages.empty() && (failure_.event == 0 || !found_.bystanders)) {
+            return timeline_.messages[found_.messages.front()].partition;
+        }
+        auto const acts = std::ranges::find_if(timeline_.moments, [this](const Moment& one) {
+            return one.event == failure_.event && one.node == failure_.node &&
+                   one.is_of_partition();
+        });
+        return acts != timeline_.moments.end()    ? std::optional{acts->partition}
+               : timeline_.partitions.size() == 1 ? std::optional{0U}
+                                                  : std::nullopt;
     }
 
     Diagnosis finish() {
+        found_.node = failure_.node;
+        found_.partition = partition();
         std::string& text = found_.circumstances;
         text = failure_.node == 0 || failure_.event == 0 ? "" : step_words();
         const Fault* const last =
@@ -391,7 +395,11 @@ private:
                             seconds_text(found_.time_ns - last->time_ns), last->kind,
                             last->nodes.empty() ? "" : " on n", fmt::join(last->nodes, ", n"));
         }
-        found_.why = cause_sentence(timeline_, found_);
+        // A message of another partition shows the damage, but not why the first rule broke.
+        bool const is_elsewhere =
+            !found_.group && !found_.messages.empty() &&
+            timeline_.messages[found_.messages.front()].partition != found_.partition;
+        found_.why = is_elsewhere ? "" : cause_sentence(timeline_, found_);
         // The judge may report another message if several were lost.
         if (!found_.why.empty() && !found_.group) {
             found_.why += " (message " + timeline_.message_id(found_.messages.front()) + ")";

@@ -64,8 +64,18 @@ struct Failure {
 struct NeededFaults {
     std::size_t planned = 0;               // all faults of the run
     bool is_minimal = false;               // false: the search ran out of events, so fewer may do
+    std::vector<std::string> ids{};        // of the faults that suffice
     std::vector<std::string> sentences{};  // in the order of time
     std::uint64_t last_event = 0;          // in which the last of them began; 0: there is none
+};
+
+/// One of the steps that led to a failure.
+struct Cause {
+    std::uint64_t event = 0;
+    std::int64_t time_ns = 0;
+    std::string what;  // who handled what
+    std::vector<std::string>
+        details;  // what it reported, with the source line, and what it changed
 };
 
 /// The part of a consumer group's steps that a failure or a note is about.
@@ -86,6 +96,9 @@ struct Diagnosis {
     std::vector<std::uint32_t> messages;
     std::uint64_t event = 0;  // event of the violation or of the loss
     std::int64_t time_ns = 0;
+    std::uint32_t node = 0;                  // that has broken the rule; 0: none did alone
+    std::optional<std::uint32_t> partition;  // index into Timeline::partitions
+    std::string rule_source;                 // "FILE:LINE" of the first broken rule; may be empty
     std::string why;  // the cause in one sentence (cause_sentence()); empty: none is known
     /// Whether `messages` merely passed through the broker when the rule broke, and are not what
     /// the rule is about.
@@ -106,6 +119,7 @@ struct Diagnosis {
     std::optional<GroupFocus> group{};
     Exhibit exhibit{};
     std::optional<NeededFaults> needed{};  // only on request
+    std::vector<Cause> causes{};           // only on request; in the order of time
 };
 
 /// Sets the signature, and the fault that it names; nullptr: the failure needs none.

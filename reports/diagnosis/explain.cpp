@@ -247,11 +247,13 @@ void write_cause(Document& document, const Diagnosis& diagnosis) {
         std::string const share =
             needed->planned == 1 ? "the run's only fault"
                                  : fmt::format("{} of the run's {} faults", count, needed->planned);
-        document.fact(
-            "it needs",
-            {count == 0 ? "no fault"
-                        : (needed->is_minimal ? "" : "at most ") + share +
-                              (count > listed_max ? "; the command shrink finds fewer" : ":")});
+        document.fact(needed->is_minimal ? "it needs" : "it also fails with",
+                      {count == 0 ? "no fault"
+                                  : share +
+                                        (count > listed_max || !needed->is_minimal
+                                             ? "; the command shrink looks for fewer"
+                                             : "") +
+                                        (count > listed_max ? "" : ":")});
         if (count <= listed_max) {
             document.list(needed->sentences);
         }
@@ -290,6 +292,15 @@ std::string explain_text(const Timeline& timeline, const Diagnosis& diagnosis) {
     write_cause(head, diagnosis);
     head.exhibit(diagnosis.exhibit);
     std::string text = head.finish();
+    text +=
+        diagnosis.causes.empty() ? "" : "\nthe steps that led to it, and what was rare in each\n";
+    for (const Cause& cause : diagnosis.causes) {
+        broker::append_text(text, "  {:>8}  {:>12}  {}\n", cause.event, seconds_text(cause.time_ns),
+                            cause.what);
+        for (const std::string& detail : cause.details) {
+            broker::append_text(text, "{:14}{}\n", "", detail);
+        }
+    }
     if (diagnosis.group) {
         return text + "\n" + group_story(timeline, *diagnosis.group);
     }
@@ -310,6 +321,9 @@ std::string explain_text(const Timeline& timeline, const Diagnosis& diagnosis) {
     text += more_messages(untold, "");
     text += affected.empty() && diagnosis.exhibit.rows.empty() ? "no single message is affected\n\n"
                                                                : "\n";
+    if (affected.empty() && !diagnosis.causes.empty()) {
+        return text;  // without a message there is no "meanwhile", and the chain has what matters
+    }
     constexpr std::size_t rows_max = 12;
     auto const [changes, skipped] =
         last_changes(timeline.moments, from, to > 0 ? to : UINT64_MAX, rows_max);

@@ -160,7 +160,6 @@ std::string Timeline::words_of(const Moment& moment) const {
         case Change::opened:
         case Change::stored:
         case Change::flight:
-        case Change::probes:
         case Change::group:
             break;
     }

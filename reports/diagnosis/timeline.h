@@ -60,8 +60,7 @@ enum class Change : std::uint8_t {
     /// `node` sent `cargo` to `peer`; 0 is a client. An append carries the entries from `index` to
     /// `last`, and a reply has the follower's match index in `last`.
     flight,
-    probes,  // a step of the broker reached Timeline::probe_sets[item]
-    group,   // Timeline::group_steps[item]
+    group,  // Timeline::group_steps[item]
 };
 inline constexpr std::size_t station_count = static_cast<std::size_t>(Change::lost) + 1;
 
@@ -135,6 +134,11 @@ struct Moment {
         one.count = 1;
         return one;
     }
+    /// Whether `partition` is set, whatever the detail of the log.
+    [[nodiscard]] bool is_of_partition() const {
+        return is_station(change) ||
+               (change >= Change::became_leader && change <= Change::commit_moved);
+    }
     [[nodiscard]] bool is_heartbeat() const {
         return cargo == Cargo::heartbeat || cargo == Cargo::heartbeat_reply;
     }
@@ -166,6 +170,7 @@ struct Fault {
     std::uint64_t event = 0;  // when it began
     std::int64_t time_ns = 0;
     std::int64_t end_ns = -1;  // when the fault ended; -1: it never did
+    std::uint64_t end_event = 0;
     bool effective = false;
     std::string group;     // "process", "disk", "network", "clock", ..
     bool instant = false;  // over as soon as it began: a crash, or a fault without a target
@@ -225,7 +230,7 @@ struct Timeline {
     struct Excerpt {
         std::uint64_t from = 0;
         std::uint64_t to = 0;
-        /// The run had so little activity that only heartbeats and probes are left out.
+        /// The run had so little activity that only heartbeats are left out.
         bool is_quiet = false;
 
         [[nodiscard]] bool has(std::uint64_t event) const { return event >= from && event <= to; }
@@ -241,8 +246,6 @@ struct Timeline {
     std::map<std::uint32_t, Acks> producer_acks;  // by TracedMessage::producer
     std::vector<Fault> faults;
     std::vector<std::string> texts;
-    std::vector<std::vector<std::uint32_t>> probe_sets;  // of indexes into broker::probe_names
-    std::map<std::uint32_t, std::uint64_t> probe_steps;  // by probe: how many steps reached it
     std::vector<GroupClient> group_clients;
     std::vector<GroupStep> group_steps;  // ascending by event and op
     /// Stations that a system does not report, so that their absence proves nothing.
@@ -271,6 +274,10 @@ struct Timeline {
     /// The partition with the longest label that `text` contains, since "orders/12" contains
     /// "orders/1".
     [[nodiscard]] std::optional<std::uint32_t> partition_in(std::string_view text) const;
+    /// The one that holds the offsets and the members of consumer groups.
+    [[nodiscard]] std::optional<std::uint32_t> offsets_partition() const {
+        return partition_in("__consumer_offsets/0");
+    }
 
     /// "orders/0 #42 of producer-1".
     [[nodiscard]] std::string message_text(std::uint32_t message) const;

@@ -24,7 +24,7 @@ std::int64_t slice_length_ns(std::int64_t end_ns) {
 
 }  // namespace
 
-SendRates send_rates(const History& history) {
+SendRates send_rates(const History& history, std::string_view partition) {
     std::int64_t end_ns = 0;
     for (const History::Op& op : history.ops()) {
         end_ns = op.kind == OpKind::send ? std::max(end_ns, op.time) : end_ns;
@@ -38,7 +38,7 @@ SendRates send_rates(const History& history) {
         }
         std::pair const id{history.sends(op).front().key, history.sends(op).front().value};
         if (op.type == OpType::invoke) {
-            if (awaits_ack(history, op)) {
+            if (awaits_ack(history, op) && history.names.key_text(id.first) == partition) {
                 began[id] = op.time;
             }
         } else if (auto const open = began.extract(id)) {

@@ -4,6 +4,7 @@
 #include "reports/history.h"
 
 #include <cstdint>
+#include <string_view>
 #include <vector>
 
 namespace brokersim::reports {
@@ -22,7 +23,7 @@ struct SendRates {
     std::vector<Slice> slices;  // up to the last send that ended; at most 120
 };
 
-/// Requires times in the history.
-[[nodiscard]] SendRates send_rates(const History& history);
+/// Of the sends to one partition. Requires times in the history.
+[[nodiscard]] SendRates send_rates(const History& history, std::string_view partition);
 
 }  // namespace brokersim::reports

@@ -25,6 +25,7 @@ Judgement conclude(Findings findings, const Sums& sums) {
                         : conclusive           ? Verdict::pass
                                                : Verdict::inconclusive;
     judgement.looked_at = findings.looked_at;
+    judgement.sources = findings.sources;
     found.sort();
     for (Code const code : all_codes) {
         if (found.count(code) > 0) {

@@ -20,12 +20,15 @@ public:
 
     PackedFindings found;
     std::array<std::uint64_t, code_count> looked_at{};
+    std::array<std::source_location, code_count> sources{};
 
     /// Counts that the rule of this code compared something, whatever the result.
     void look(Code code, std::uint64_t times = 1) {
         looked_at[static_cast<std::size_t>(code)] += times;
     }
-    [[gnu::noinline]] void add(Code code, const std::vector<Field>& fields) {
+    [[gnu::noinline]] void add(Code code, const std::vector<Field>& fields,
+                               std::source_location where = std::source_location::current()) {
+        sources[static_cast<std::size_t>(code)] = where;
         found.add(code, fields);
     }
     [[nodiscard]] bool has_anomaly() const;

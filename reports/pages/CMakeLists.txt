@@ -8,7 +8,7 @@ brokersim_library(brokersim_pages brokersim::pages NOT_IN_RUNS
 
 # The script and the style sheet of run pictures, as text for the C++ source that writes them.
 set(picture_script "")
-foreach(part data words axis draw main)
+foreach(part data words axis draw state main)
     file(READ picture/${part}.js text)
     string(APPEND picture_script "${text}")
     set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS picture/${part}.js)

@@ -140,14 +140,12 @@ void write_smallest(Document& document, const SummaryBug& bug) {
 }
 
 void write_signatures(Document& document, const SummaryBug& bug) {
-    constexpr std::size_t listed_max = 20;
     document.begin_fold(
         fmt::format("The {} in which it failed", count_of(bug.findings.size(), "way")));
     document.paragraph(
         {"Each has a signature: the broken rule, its cause, and the kind of fault that it needs."});
     std::vector<Pieces> items;
-    for (const SummaryFinding& finding :
-         std::span{bug.findings}.first(std::min(bug.findings.size(), listed_max))) {
+    for (const SummaryFinding& finding : bug.findings) {
         Pieces& item = items.emplace_back(Pieces{{Style::code, finding.title()},
                                                  ": " + count_of(finding.failures.size(), "run")});
         const SeedResult& seed = finding.example();

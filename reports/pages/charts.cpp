@@ -299,11 +299,11 @@ void write_clients(Document& document, const SendRates& rates, const AckGap& gap
         chart.label({chart.x(end_ns * tick / ticks), bottom + 16}, time_text(end_ns * tick / ticks),
                     "soft");
     }
-    document.heading("What the producers felt");
-    document.paragraph(
-        {"The longest time without an acknowledgement was ",
-         {Piece::Style::bold, time_text(gap.length_ns())},
-         fmt::format(", in {} from {} on (shaded).", gap.partition, time_text(gap.from_ns))});
+    document.heading("What the producers of " + gap.partition + " felt");
+    document.paragraph({"The longest time without an acknowledgement was ",
+                        {Piece::Style::bold, time_text(gap.length_ns())},
+                        fmt::format(", from {} on (shaded). No other partition had a longer one.",
+                                    time_text(gap.from_ns))});
     document.html(
         chart.svg({chart_width, bottom + 22}, "latency and throughput over time") +
         "<p class=\"soft\">Latency runs from a send to its acknowledgement. Dark: the "

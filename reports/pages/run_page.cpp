@@ -31,38 +31,6 @@ ChartView close_up(const RunPage& page) {
     return view;
 }
 
-/// The log indexes of each partition on each broker, as of its last commit up to `event`.
-void write_logs(Document& document, const Timeline& timeline, std::uint64_t event) {
-    std::map<std::pair<std::uint32_t, std::uint32_t>, const Moment*> last;
-    std::map<std::uint32_t, std::string> lives;  // by broker
-    for (const Moment& moment : timeline.moments) {
-        if (moment.event > event) {
-            break;
-        }
-        if (moment.change == Change::commit_moved) {
-            last[{moment.partition, moment.node}] = &moment;
-        } else if (moment.change == Change::started || ends_life(moment.change)) {
-            lives[moment.node] = (ends_life(moment.change) ? "down since " : "up since ") +
-                                 seconds_text(moment.time_ns);
-        }
-    }
-    Document::Rows rows;
-    for (const Moment* const moment : last | std::views::values) {
-        rows.push_back({timeline.partitions[moment->partition].label,
-                        fmt::format("n{}", moment->node), std::to_string(moment->index),
-                        std::to_string(moment->synced), std::to_string(moment->last),
-                        fmt::format("event {}, {}", moment->event, seconds_text(moment->time_ns)),
-                        lives[moment->node]});
-    }
-    document.heading("Logs at their last commit before the failure");
-    document.table(
-        {"partition", "broker", "committed", "synced", "appended", "as of", "at the failure"},
-        rows);
-    if (rows.empty()) {
-        document.paragraph({"No broker had committed anything yet."});
-    }
-}
-
 /// The top of the page: the damage to clients, the first violated rule, and its cause.
 void write_head(Document& document, const RunPage& page) {
     const Repro& repro = page.repro;
@@ -72,6 +40,9 @@ void write_head(Document& document, const RunPage& page) {
                    !rule.empty() && page.is_harmless ? rule + " broken, " + page.headline
                    : page.headline.empty()           ? repro.scenario_name
                                                      : page.headline);
+    if (!page.campaign.empty()) {
+        document.paragraph({{Piece::Style::link, "Back to its campaign", page.campaign}});
+    }
     if (const Moment* const broken = page.timeline.first(Change::violation)) {
         document.fact("First broken rule,",
                       {{Piece::Style::link,
@@ -96,23 +67,23 @@ void write_picture(Document& document, const RunPage& page) {
     PictureFocus focus{.event = diagnosis.event,
                        .program = program_call(),
                        .subject = page.subject,
-                       .opens_at = diagnosis.needed ? diagnosis.needed->last_event : 0};
-    if (diagnosis.exhibit.kind == Exhibit::Kind::answer) {
-        focus.request = diagnosis.exhibit.rows.front().back();
-    }
-    if (!diagnosis.messages.empty() && !diagnosis.bystanders && focus.opens_at == 0) {
+                       .opens_at = diagnosis.needed ? diagnosis.needed->last_event : 0,
+                       .partition = diagnosis.partition.value_or(0),
+                       .causes = diagnosis.causes};
+    if (!diagnosis.messages.empty() && !diagnosis.bystanders && focus.opens_at == 0 &&
+        page.timeline.messages[diagnosis.messages.front()].partition == focus.partition) {
         focus.message = diagnosis.messages.front();
     }
     ChartView const still =
         page.repro.violated.empty() ? ChartView{0, page.timeline.end_ns()} : close_up(page);
     document.heading("The run, event by event");
     document.html(
-        run_picture(page.timeline, focus, run_chart(page.timeline, still)) +
+        run_picture(page.timeline, focus, run_chart(page.timeline, still), page.states) +
         "<p class=\"soft\">Arrows: messages, in the colour of their term; dashed: votes; with a "
         "red cross: never arrived. Squares: disk writes; filled: synced. Pink line: the life of "
         "the message. Red line: a broken rule. Red cross on a lane: the rule was broken there, "
-        "or the message was lost there. Arrow keys step, F shows the failure, + and - "
-        "zoom." +
+        "or the message was lost there. Arrow keys step, F shows the failure, C and shift-C step "
+        "through its causes, + and - zoom." +
         (page.timeline.group_clients.empty()
              ? ""
              : " Below the brokers, each member of a group has a lane, in the colour of its "
@@ -212,9 +183,6 @@ std::string run_page(const RunPage& page) {
         }
     }
     write_whole_run(document, page);
-    if (!repro.violated.empty() && page.diagnosis.exhibit.kind != Exhibit::Kind::replicas) {
-        write_logs(document, page.timeline, page.diagnosis.event);
-    }
     write_identity(document, page);
     for (const auto& [caption, text] : {std::pair{"Every state change", all_changes(page)},
                                         {"Figures", page.figures},

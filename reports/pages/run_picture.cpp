@@ -2,6 +2,7 @@
 #include "reports/pages/run_picture.h"
 
 #include "broker_core/base/append_text.h"
+#include "broker_core/base/check.h"
 #include "files/escape.h"
 #include "picture_files.inc"
 #include "reports/diagnosis/group_explanation.h"
@@ -10,7 +11,10 @@
 #include <fmt/format.h>
 
 #include <functional>
+#include <glib.h>
+#include <memory>
 #include <span>
+#include <zlib.h>
 
 namespace brokersim::reports {
 namespace {
@@ -71,6 +75,9 @@ public:
                 }
             }
         }
+        for (const Cause& cause : focus.causes) {
+            events_.emplace_back(cause.event, cause.time_ns);
+        }
         std::ranges::sort(events_);
         events_.erase(std::ranges::unique(events_, {}, &Event::first).begin(), events_.end());
     }
@@ -87,10 +94,10 @@ public:
         return fmt::format(
             R"({{"brokers":{},"partitions":[{}],"program":{},"subject":{},)"
             R"("focus":{{"event":{},"opensAt":{},"message":{},"partition":{}}},"events":{},{},)"
-            R"("messages":{},"hasAllMessages":{},"faults":[{}],"groups":{}}})",
+            R"("messages":{},"hasAllMessages":{},"faults":[{}],"groups":{},"causes":{}}})",
             timeline_.brokers, fmt::join(partitions, ","), json_quoted(focus_.program),
             json_quoted(focus_.subject), focus_.event, focus_.opens_at,
-            focus_.message ? place_of_message(*focus_.message) : -1, partition_in_focus(),
+            focus_.message ? place_of_message(*focus_.message) : -1, focus_.partition,
             Columns<Event>{events_}
                 .add_steps("number", &Event::first)
                 .add_steps("time", [](const Event& event) { return event.second / 1'000; })
@@ -101,7 +108,16 @@ public:
                 .add_steps("sequence", &TracedMessage::sequence)
                 .add("partition", &TracedMessage::partition)
                 .json(),
-            has_all_messages(), faults_json(), groups_json());
+            has_all_messages(), faults_json(), groups_json(),
+            Columns<Cause>{focus_.causes}
+                .add("at", [this](const Cause& one) { return place(one.event); })
+                .add("text",
+                     [](const Cause& one) {
+                         return json_quoted(fmt::format("{}{}{}", one.what,
+                                                        one.details.empty() ? "" : "\n",
+                                                        fmt::join(one.details, "\n")));
+                     })
+                .json());
     }
 
 private:
@@ -128,19 +144,7 @@ private:
             const GroupStep& step = timeline_.group_steps[moment.item];
             return step.is_routine || (step.kind == OpKind::commit && is_far) ? nullptr : &groups_;
         }
-        return moment.change == Change::stored   ? &disk_
-               : moment.change == Change::probes ? nullptr
-                                                 : &changes_;
-    }
-
-    /// The partition of the focused message or request, else that of the first violated rule.
-    [[nodiscard]] std::int64_t partition_in_focus() const {
-        if (focus_.message) {
-            return timeline_.messages[*focus_.message].partition;
-        }
-        const Moment* const broken = timeline_.first(Change::violation);
-        return timeline_.partition_in(focus_.request)
-            .value_or(broken == nullptr ? 0 : std::max<std::int64_t>(partition_of(*broken), 0));
+        return moment.change == Change::stored ? &disk_ : &changes_;
     }
 
     /// -1: none. A violation that is not about a log entry names its partition only in its text.
@@ -244,12 +248,11 @@ private:
     [[nodiscard]] std::string faults_json() const {
         std::string faults;
         for (const Fault& fault : timeline_.faults) {
-            auto const end = std::ranges::upper_bound(events_, fault.end_ns, {}, &Event::second);
             broker::append_text(
                 faults, R"({}{{"id":{},"kind":{},"target":{},"at":{},"until":{},"effective":{}}})",
                 faults.empty() ? "" : ",", json_quoted(fault.id), json_quoted(fault.kind),
                 json_quoted(fault.target), place(fault.event),
-                fault.end_ns < 0 ? -1 : std::max(end - events_.begin() - 1, 0L), fault.effective);
+                fault.end_ns < 0 ? -1 : place(fault.end_event), fault.effective);
         }
         return faults;
     }
@@ -276,8 +279,35 @@ std::string inside_script(std::string_view json) {
 
 }  // namespace
 
-std::string run_picture(const Timeline& timeline, const PictureFocus& focus,
-                        std::string_view still) {
+void StateHistory::add(std::uint64_t event, std::uint32_t field, std::string_view value) {
+    changes += '\n';
+    (changes += std::to_string(event - std::exchange(last_event, event))) += ' ';
+    (changes += std::to_string(field)) += ' ';
+    changes += value.substr(0, value.find('\n'));
+}
+
+std::string StateHistory::packed() const {
+    auto const quoted = [](auto member) {
+        return [=](const Field& one) { return json_quoted(one.*member); };
+    };
+    std::string const text = fmt::format(R"({{"from":{},"to":{},"fields":{}}}{})", from, to,
+                                         Columns<Field>{fields}
+                                             .add("node", quoted(&Field::node))
+                                             .add("part", quoted(&Field::part))
+                                             .add("group", quoted(&Field::group))
+                                             .add("name", quoted(&Field::name))
+                                             .json(),
+                                         changes);
+    std::vector<Bytef> deflated(compressBound(text.size()));
+    uLongf size = deflated.size();
+    CHECK(compress2(deflated.data(), &size, reinterpret_cast<const Bytef*>(text.data()),
+                    text.size(), 3) == Z_OK);
+    std::unique_ptr<char, decltype(&g_free)> const encoded{g_base64_encode(deflated.data(), size),
+                                                           &g_free};
+    return encoded.get();
+}
+
+std::string run_picture(const Timeline& timeline, const PictureFocus& focus, std::string_view still, std::string_view states) {
     bool const is_sampled = timeline.excerpt && !timeline.excerpt->is_quiet;
     Omitted omitted = is_sampled         ? Omitted::far_away
                       : timeline.excerpt ? Omitted::heartbeats
@@ -289,10 +319,11 @@ std::string run_picture(const Timeline& timeline, const PictureFocus& focus,
     }
     return fmt::format(
         "<div id=\"picture\">{}</div>\n<p class=\"soft\">{}{}</p>\n"
-        "<script type=\"application/json\" id=\"run\">{}</script>\n<script>\n{}</script>\n",
+        "<script type=\"application/json\" id=\"run\">{}</script>\n"
+        "<script type=\"text/plain\" id=\"states\">{}</script>\n<script>\n{}</script>\n",
         still, omission_notes.at(std::to_underlying(omitted)),
         is_sampled ? " Farther away, it has a sample of the disk writes and commits." : "",
-        inside_script(data), picture_script);
+        inside_script(data), states, picture_script);
 }
 
 std::string_view picture_style() {

@@ -48,6 +48,7 @@ void members(StoredMembers& json, Repro& repro) {
     json.required("scenario_hash", repro.scenario_hash);
     json.hex("seed", repro.seed, seed_text);
     json.required("mutant", repro.mutant);
+    json.sparse("patch", repro.patch);
     json.required("source", repro.source);
     json.required("commit", repro.commit);
     json.required("dirty", repro.dirty);
@@ -58,6 +59,8 @@ void members(StoredMembers& json, Repro& repro) {
     json.required("failed_at", repro.failed_at);
     json.required("messages", repro.messages);
     json.list("faults", repro.faults);
+    json.sparse("fewest_faults_are", repro.fewest_faults_are);
+    json.sparse("fewest_faults", repro.fewest_faults);
     json.list("plan", repro.plan);
     json.required("checkpoint_every", repro.checkpoint_every);
     json.hex("checkpoints", repro.checkpoints, hash_text);

@@ -43,6 +43,7 @@ struct Repro {
     bool dirty = false;
     std::string build;  // compiler and flags
     std::string mutant;
+    std::string patch;  // the diff of `mutant`, if that is not in the catalogue
     std::vector<PlanElement> plan;
     std::uint64_t trace_hash = 0;
     std::uint64_t checkpoint_every = 0;
@@ -57,6 +58,9 @@ struct Repro {
     std::vector<std::string> messages;  // ids of the affected messages
     std::string summary;                // one sentence about the failure
     std::vector<FaultRow> faults;
+    /// Of a stalled run: "needed" or "sufficient" (see NeededFaults), and the ids of those faults.
+    std::string fewest_faults_are;
+    std::vector<std::string> fewest_faults;
 };
 
 /// Reformats JSON without whitespace, so that two texts can be compared.

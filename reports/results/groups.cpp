@@ -17,6 +17,12 @@ constexpr std::array<std::string_view, 4> recovery_rules = {"L1", "L2", "L3", "L
 
 }  // namespace
 
+bool may_share_group(std::string_view rule, std::string_view other) {
+    return rule == other ||
+           (is_one_of(rule, durability_rules) && is_one_of(other, durability_rules)) ||
+           (is_one_of(rule, recovery_rules) && is_one_of(other, recovery_rules));
+}
+
 std::string group_of(std::string_view signature) {
     std::size_t const colon = signature.find(':');
     std::size_t const begin = colon == std::string_view::npos ? 0 : colon + 1;

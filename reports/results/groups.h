@@ -16,5 +16,7 @@ namespace brokersim::reports {
 /// an entry that was never written form one group, whichever rule noticed it; so do those of a
 /// cluster that does not recover.
 std::string group_of(std::string_view signature);
+/// Whether signatures with these two rules can be in one group.
+bool may_share_group(std::string_view rule, std::string_view other);
 
 }  // namespace brokersim::reports

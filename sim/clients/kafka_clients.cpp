@@ -37,6 +37,21 @@ void KafkaClients::contact(std::uint32_t broker) {
     }
 }
 
+std::string KafkaClients::name_of(std::uint32_t client) const {
+    const Endpoint* const one = clients_.all[client].get();
+    if (const auto* const member = dynamic_cast<const Member*>(one)) {
+        return member->setup().name;
+    }
+    if (std::ranges::contains(clients_.consumers, one)) {
+        return "consumer-" + std::to_string(client + 1 - producers_count());
+    }
+    return client < producers_count()        ? ClientControl::name_of(client)
+           : one == clients_.settle_producer ? "settle-producer"
+           : one == clients_.drain           ? "final-reader"
+           : one == clients_.prober          ? "offset-reader"
+                                             : "administrator";
+}
+
 SendCounts KafkaClients::counts() const {
     SendCounts counts;
     for (const Producer* const producer : clients_.producers) {

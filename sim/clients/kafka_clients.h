@@ -52,6 +52,7 @@ public:
 
     // ClientControl
     [[nodiscard]] std::uint32_t count() const final { return clients_.count(); }
+    [[nodiscard]] std::string name_of(std::uint32_t client) const final;
     [[nodiscard]] SendCounts counts() const final;
     std::uint32_t break_connections(std::uint32_t client, std::optional<ResetPoint> point,
                                     broker::Random& random) final;

@@ -220,10 +220,6 @@ void KafkaSystem::read_next(const Work& work) {
     connection.known_to_broker = true;
     const RequestTag& tag = connection.expected[connection.arrived++];
     node.life.open_requests += tag.kind == RequestKind::produce ? 1U : 0U;
-    run_.trace.line([&] {
-        return fmt::format("n{} gets {} of client {}", node.id(), request_name(tag),
-                           connection.client + 1);
-    });
     if (RunObserver* const observer = run_.trace.observer()) {
         observer->on_request_received(node.id(), node.host.incarnation, id,
                                       ByteSpan{frame}.subspan(frame_prefix_bytes));
@@ -304,7 +300,6 @@ void KafkaSystem::send_response(SystemNode& node, std::uint32_t id, Bytes frame)
         announce_acks(node, tag, payload);
     }
     run_.trace.fold(broker::hash_bytes(frame));
-    run_.trace.line([&] { return fmt::format("n{} answers {}", node.id(), request_name(tag)); });
     if (RunObserver* const observer = run_.trace.observer()) {
         observer->on_answer_sent(node.id(), node.host.incarnation, id, tag, payload);
     }

@@ -283,6 +283,19 @@ std::int64_t time_or_throw(const std::string& option, const std::string& text) {
     return *budget;
 }
 
+std::string name_for_file(std::string_view option, const std::string& path) {
+    std::string name = std::filesystem::path{path}.stem();
+    std::ranges::replace_if(
+        name, [](char c) { return (c < 'a' || c > 'z') && (c < '0' || c > '9'); }, '-');
+    if (name.size() < 3 || name.size() > 64) {
+        fail_with(
+            ExitCode::usage,
+            "{} {}: the scenario is named after the file: use 3 to 64 letters, digits and dashes",
+            option, path);
+    }
+    return name;
+}
+
 CLI::Option* add_text(CLI::App& command, const char* name, const char* help,
                       const std::function<void(const std::string&)>& take) {
     return command.add_option_function<std::string>(

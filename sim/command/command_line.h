@@ -50,6 +50,8 @@ std::optional<std::uint64_t> parse_seed(const std::string& text);
 /// These two throw CLI::ValidationError.
 std::uint64_t seed_or_throw(const std::string& text);
 std::int64_t time_or_throw(const std::string& option, const std::string& text);
+/// The name of a scenario that is saved as this file. Fails with usage if that gives none.
+std::string name_for_file(std::string_view option, const std::string& path);
 
 /// Adds an option whose text `take` converts. An empty text counts as no option.
 CLI::Option* add_text(CLI::App& command, const char* name, const char* help,

@@ -1,4 +1,5 @@
 // `brokersim explain` and `export`: a run described in words, or in the formats of other tools.
+#include "files/escape.h"
 #include "files/file_kind.h"
 #include "files/installation.h"
 #include "files/output.h"
@@ -12,6 +13,7 @@
 #include "reports/results/upgrade.h"
 #include "sim/command/command_line.h"
 #include "sim/findings/run_text.h"
+#include "sim/inspect/investigation.h"
 #include "sim/process/print.h"
 
 #include <fmt/format.h>
@@ -37,10 +39,11 @@ struct ExportCommand {
 };
 
 ExitCode explain_run(const Subject& subject, const ExplainCommand& command) {
-    auto const [result, timeline, has_diverged] =
+    RunStory story =
         tell_run(subject, {.full_report = true,
                            .excerpt = ExcerptOptions{reports::upgrade_message_id(command.message)},
                            .find_needed_faults = command.message.empty()});
+    const auto& [result, timeline, has_diverged] = story;
     std::string text = fmt::format("{}  seed {}  {}\n", subject.scenario.name,
                                    seed_text(subject.seed), name_of(result.verdict));
     if (!command.message.empty()) {
@@ -49,13 +52,25 @@ ExitCode explain_run(const Subject& subject, const ExplainCommand& command) {
             reports::ladder_text(timeline, message) + reports::deliveries_text(timeline, message);
     } else if (result.verdict == RunVerdict::fail) {
         text += "violated: " + failure_sentence(result) + "\n";
-        text += failure_story(result, timeline);
+        investigate(subject, InvestigateFor::explanation, story);
+        text += reports::explain_text(timeline, result.diagnosis);
         if (command.verbose) {
             text += reports::sums_text(result.judgement.sums) +
                     reports::trust_text(result.judgement, result.trust);
         }
-        text += fmt::format("\n{}to see it in a browser:\n    {} report {}\n", failure_text(result),
-                            program_call(), subject.as_typed());
+        text += fmt::format(
+            "\n{0}to see all that a step did:\n    {1} replay {2} --log state --window "
+            "EVENT..EVENT\n"
+            "to see what each process believed before the failing step:\n    {1} replay {2} "
+            "--state-at FAIL-1{3}\n"
+            "to see when a value changed:\n    {1} replay {2} --log state --filter field=NAME\n"
+            "to see it in a browser:\n    {1} report {2}\n",
+            failure_text(result), program_call(), subject.as_typed(),
+            result.diagnosis.partition && !result.diagnosis.group
+                ? " --filter " +
+                      shell_quoted("partition=" +
+                                   timeline.partitions[*result.diagnosis.partition].label)
+                : "");
     } else {
         text += "nothing was violated; --message ID shows what happened to one message\n";
         text += reports::groups_text(result.judgement.groups) +

@@ -4,9 +4,8 @@
 #include "files/installation.h"
 #include "files/output.h"
 #include "reports/diagnosis/headline.h"
-#include "reports/results/stored_members.h"
-#include "sim/findings/event_log.h"
 #include "sim/findings/run_text.h"
+#include "sim/inspect/step_text.h"
 #include "sim/process/exit_code.h"
 #include "sim/process/print.h"
 #include "sim/process/workers.h"
@@ -15,7 +14,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <map>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -58,11 +56,10 @@ std::string deciding_lines(const Subject& subject, const reports::FutureCurve& c
         return faults_between(subject, before, after);
     }
     std::string lines;
-    EventLog events{[&](std::string_view line) { lines += line; }};
-    events.print({after.event, after.event});
-    run_subject(subject, {.sink = &events, .diagnose = false});
-    // The start of a network fault appears in no broker's log.
-    return lines.empty() ? faults_between(subject, before, after) : lines;
+    Inspector inspector{{.lines = {after.event, after.event},
+                         .on_step = [&](const Step& step) { lines = step_text(step, {}); }}};
+    run_subject(subject, inspector.attached());
+    return lines;
 }
 
 /// Whether the judge needs the brokers' log end offsets to detect this anomaly. A rerun that
@@ -136,54 +133,6 @@ ExitCode replay_inevitable(const Subject& subject, std::uint64_t runs) {
             "anew, in {} futures each?\n{}{}\n{}{}",
             curve.failure, runs, reports::futures_table(curve), reports::futures_sentence(curve),
             curve.deciding_lines, next_command(subject, curve)));
-    }
-    return stop.asked() ? stop.exit_code() : ExitCode::ok;
-}
-ExitCode replay_branches(const Subject& subject, std::uint64_t event, std::uint64_t branches) {
-    // This plays no event after the branch, because the run may hang there.
-    EventLog events;
-    events.until(event);
-    try {
-        std::uint64_t const last =
-            run_subject(subject, {.observer = &events, .diagnose = false}).events;
-        fail_with(ExitCode::usage, "--branch-at {}: the run has {} events", event, last);
-    } catch (const RunLeft&) {
-        // the run goes on after it
-    }
-    StopSignal const stop;
-    auto const first_broken = [&](std::uint64_t number, RunWatch& watch) {
-        RunResult const result = run_once(subject.scenario, subject.seed,
-                                          {.diagnose = false,
-                                           .plan = subject.recorded_plan(),
-                                           .branch = {event, number + 1},
-                                           .watch = &watch});
-        return result.verdict == RunVerdict::fail ? result.violated.front() : "";
-    };
-    std::vector<std::string> rules =
-        run_isolated(branches, first_broken, subject.scenario.run.wall_limit.nanoseconds(), stop);
-    std::size_t const runs = rules.size();
-    std::erase(rules, "");
-    std::map<std::string, std::uint64_t> by_rule;
-    for (const std::string& rule : rules) {
-        ++by_rule[rule];
-    }
-    if (subject.json) {
-        print_json_line(reports::json_text({{"v", 1},
-                                            {"type", "branches"},
-                                            {"event", event},
-                                            {"runs", runs},
-                                            {"failed", rules.size()},
-                                            {"first_broken", by_rule}}));
-    } else {
-        print_line(
-            fmt::format("fails in {} of {} suffixes after event {}", rules.size(), runs, event));
-        for (const auto& [rule, failed] : by_rule) {
-            print_line(fmt::format("  {} first in {}", rule, failed));
-        }
-    }
-    if (!rules.empty() && !subject.is_unseen()) {
-        say("to find the event that decides it:\n    {} replay {} --inevitable\n", program_call(),
-            subject.as_typed());
     }
     return stop.asked() ? stop.exit_code() : ExitCode::ok;
 }

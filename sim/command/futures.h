@@ -1,5 +1,5 @@
-// How often a run fails if the random choices after an event differ: `replay --branch-at`, and
-// `--inevitable` of `replay` and `report`.
+// How often a run fails if the random choices after an event differ: `--inevitable` of `replay` and
+// `report`.
 #pragma once
 
 #include "reports/diagnosis/futures.h"
@@ -18,12 +18,9 @@ inline constexpr std::uint64_t usual_futures = 40;
 reports::FutureCurve find_decision(const Subject& subject, const RunResult& result,
                                    std::uint64_t runs, const StopSignal& stop);
 
-// After a signal, these two print what is known.
 /// Prints the failure, how often it happens if everything after an event is drawn anew, for events
-/// along the run, and the event at which that share rises most.
+/// along the run, and the event at which that share rises most. After a signal, prints what is
+/// known.
 ExitCode replay_inevitable(const Subject& subject, std::uint64_t runs);
-/// Repeats the run with another order of events and other latencies after `event`, and prints how
-/// often it fails, and how.
-ExitCode replay_branches(const Subject& subject, std::uint64_t event, std::uint64_t branches);
 
 }  // namespace brokersim

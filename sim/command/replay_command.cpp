@@ -2,14 +2,13 @@
 #include "files/installation.h"
 #include "files/text_input.h"
 #include "sim/command/command_line.h"
+#include "sim/command/debugger.h"
 #include "sim/command/futures.h"
 #include "sim/command/replay_log.h"
+#include "sim/command/what_if.h"
 #include "sim/engine/work_text.h"
 #include "sim/findings/comparison.h"
-#include "sim/findings/event_log.h"
 #include "sim/findings/run_text.h"
-#include "sim/planted/mutant.h"
-#include "sim/planted/mutant_build.h"
 #include "sim/planted/source_id.h"
 #include "sim/process/own_executable.h"
 
@@ -33,28 +32,46 @@ namespace {
 struct ReplayCommand {
     SubjectWords subject;
     LogOptions log;
-    std::string branch_at;                  // as typed
-    std::optional<std::uint64_t> branches;  // reruns of --branch-at, or of --inevitable per event
+    WhatIf what_if;
+    std::string debug;                      // an event, as typed
+    std::optional<std::uint64_t> branches;  // futures of a what-if, or of --inevitable per event
     bool inevitable = false;
     bool verbose = false;
     bool watch = false;  // prints a result that fits on one screen
     bool bisect = false;
 
     /// All events that the options name.
-    [[nodiscard]] std::string events() const { return log.until + log.break_at + branch_at; }
+    [[nodiscard]] std::string events() const {
+        return log.until + log.break_at + log.state_at + what_if.words();
+    }
 };
 
 /// A run, and the state hash of each of its events.
 struct Marked {
     RunResult result;
-    std::vector<reports::EventMark> marks;
+    std::vector<reports::EventMark> marks;  // empty: it is the recorded run
 };
-Marked run_marked(const Subject& subject) {
-    EventLog events;
-    RunResult result =
-        run_subject(subject, events.marking({.full_report = true, .find_needed_faults = true}));
-    std::vector<reports::EventMark> marks = events.with_states(result.states);
+Marked run_marked(const Subject& subject, const RunOptions& options) {
+    Inspector inspector{{}};
+    RunResult result = run_subject(subject, inspector.attached(options));
+    std::vector<reports::EventMark> marks = inspector.marks(result);
     return {std::move(result), std::move(marks)};
+}
+
+/// A recorded failure of the broker needs its story for the report, and marks only if it differs.
+Marked play_again(const Subject& subject) {
+    RunOptions options{.full_report = true, .find_needed_faults = true};
+    if (!subject.repro || subject.repro->verdict != "fail" || subject.scenario.system != nullptr) {
+        return run_marked(subject, options);
+    }
+    reports::Timeline story;
+    options.timeline = &story;
+    options.excerpt.emplace();
+    Marked now{run_subject(subject, options), {}};
+    if (now.result.trace_hash != subject.repro->trace_hash) {
+        now.marks = run_marked(subject, {.judge = false, .diagnose = false}).marks;
+    }
+    return now;
 }
 
 std::string side(std::string_view who, const std::vector<reports::EventMark>& marks,
@@ -87,7 +104,7 @@ Comparison compare(const Subject& subject, const Marked& now) {
         then = *subject.repro;
         marks = reports::decode_marks(read_bytes(subject.folder + "/trace.hash").value_or(""));
     } else {
-        Marked again = run_marked(subject);
+        Marked again = run_marked(subject, {.judge = false, .diagnose = false});
         then = {.source = source_id().source,
                 .trace_hash = again.result.trace_hash,
                 .checkpoints = again.result.checkpoints,
@@ -101,7 +118,8 @@ Comparison compare(const Subject& subject, const Marked& now) {
     std::uint64_t const before = static_cast<std::uint64_t>(equal) * Trace::checkpoint_every;
     std::string place =
         fmt::format("between events {} and {}", before + 1, before + Trace::checkpoint_every);
-    if (std::uint64_t const event = marks.empty() ? 0 : first_difference(marks, now.marks)) {
+    if (std::uint64_t const event =
+            marks.empty() || now.marks.empty() ? 0 : first_difference(marks, now.marks)) {
         place = fmt::format("at event {}\n{}\n{}", event, side("recorded", marks, event),
                             side("now", now.marks, event));
     }
@@ -164,30 +182,50 @@ void warn_of_ignored_options(const ReplayCommand& command) {
         }
     };
     const LogOptions& words = command.log;
-    bool const branches = command.inevitable || !command.branch_at.empty();
+    bool const branches = command.inevitable || !command.what_if.words().empty();
+    bool const has_state = !words.state_at.empty();
     bool const logs = words.log != "none";
-    std::string_view const beside = command.inevitable ? "with --inevitable" : "with --branch-at";
-    warn_if(command.inevitable && !command.branch_at.empty(), "--branch-at", beside);
-    warn_if(branches && !words.until.empty(), "--until", beside);
-    warn_if(branches && !words.break_at.empty(), "--break-at", beside);
-    warn_if(branches && logs, "--log", beside);
-    warn_if(!branches && command.branches, "--seeds", "without --branch-at or --inevitable");
+    std::string_view const beside = has_state            ? "with --state-at"
+                                    : command.inevitable ? "with --inevitable"
+                                    : command.what_if.words() == command.what_if.branch_at
+                                        ? "with --branch-at"
+                                        : "with a what-if";
+    warn_if(command.inevitable && !command.what_if.branch_at.empty(), "--branch-at", beside);
+    warn_if(has_state && branches, "a what-if", beside);
+    warn_if((branches || has_state) && !words.until.empty(), "--until", beside);
+    warn_if((branches || has_state) && !words.break_at.empty(), "--break-at", beside);
+    warn_if((branches || has_state) && logs, "--log", beside);
+    warn_if(!branches && command.branches, "--seeds",
+            "without --branch-at, --inevitable or a what-if");
+    warn_if(!command.what_if.out.empty() && command.what_if.words() == command.what_if.branch_at,
+            "--out", "without a what-if");
     warn_if(!logs && !words.window.empty(), "--window", "without --log");
-    warn_if(!logs && !words.filter.empty(), "--filter", "without --log");
+    warn_if(!logs && !has_state && !words.filter.empty(), "--filter",
+            "without --log or --state-at");
 }
+
+/// The event that FAIL stands for; 0 unless these words have it.
+std::uint64_t fail_in(const Subject& subject, const std::string& words) {
+    std::uint64_t const recorded = subject.repro ? subject.repro->failed_at : 0;
+    return recorded == 0 && words.contains("FAIL") ? failed_at(run_subject(subject)) : recorded;
+}
+
 ExitCode replay_subject(const Subject& subject, const ReplayCommand& command, ReplayLog& log) {
     warn_of_ignored_options(command);
     bool const counts_from_failure = command.events().contains("FAIL");
     if (subject.is_unseen() && (command.inevitable || counts_from_failure)) {
         return replay_in_worker(subject, command);
     }
+    std::uint64_t const fail = fail_in(subject, command.events());
+    if (!command.log.state_at.empty()) {
+        log.print_state(subject, fail, command.verbose);
+        return ExitCode::ok;
+    }
     if (command.inevitable) {
         return replay_inevitable(subject, command.branches.value_or(usual_futures));
     }
-    std::uint64_t fail = subject.repro ? subject.repro->failed_at : 0;
-    fail = fail == 0 && counts_from_failure ? failed_at(run_subject(subject)) : fail;
-    if (std::optional<std::uint64_t> const event = parse_event(command.branch_at, fail)) {
-        return replay_branches(subject, *event, command.branches.value_or(100));
+    if (!command.what_if.words().empty()) {
+        return play_what_if(subject, command.what_if, fail, command.branches);
     }
     ExitCode const stopped_early = command.bisect ? ExitCode::cannot_judge : ExitCode::ok;
     if (!log.print_start(subject, fail)) {
@@ -196,7 +234,7 @@ ExitCode replay_subject(const Subject& subject, const ReplayCommand& command, Re
     if (subject.is_unseen()) {
         return replay_in_worker(subject, command);
     }
-    Marked const now = run_marked(subject);
+    Marked const now = play_again(subject);
     const RunResult& result = now.result;
     if (!log.print_rest(subject, result)) {
         return stopped_early;
@@ -226,11 +264,10 @@ ExitCode replay_once(const ReplayCommand& command, const std::vector<std::string
     ExitCode const code = reporting_errors([&] {
         ReplayLog log{command.log};
         Subject const subject = find_subject(command.subject);
-        if (!command.log.break_at.empty() && !subject.scenario.plant.empty() &&
-            planted_mutant().empty()) {
-            become_executable(mutant_for_debugger(mutant_name(subject.scenario.plant)), arguments);
+        if (!command.debug.empty()) {
+            debug_at(subject, command.debug);
         }
-        hand_over(subject.scenario, arguments);
+        subject.hand_over(arguments);
         auto const on_hang = [&](const ProcessEnd& end) {
             RunResult const run = lost_run(subject.scenario, subject.seed, end);
             return report_unseen(subject, command,
@@ -297,24 +334,32 @@ void add_replay_command(CommandLine& line) {
     command.add_flag("-v,--verbose", replay.verbose, "the full report, with every counter");
     command
         .add_option("--log", replay.log.log,
-                    "none; short: a line per state change; full: every event of the window")
-        ->check(CLI::IsMember({"none", "short", "full"}));
+                    "none; short: a line per state change; full: every event of the window; state: "
+                    "also each value that it changes")
+        ->check(CLI::IsMember({"none", "short", "full", "state"}));
     command.add_option("--window", replay.log.window,
                        "events A..B that the log shows; FAIL-200..FAIL+20: those around the "
                        "failure");
-    command.add_option("--filter", replay.log.filter, "node=nN,msg=PRODUCER/NUMBER");
+    command.add_option("--filter", replay.log.filter,
+                       "node=nN,partition=TOPIC/N,member=GROUP/N,msg=PRODUCER/NUMBER,field=TEXT");
+    command.add_option("--state-at", replay.log.state_at,
+                       "what each process believes after this event, what its disk holds, and what "
+                       "is in flight; A..B: what has changed");
+    add_event(command, "--debug", replay.debug,
+              "stop in gdb at this event, with a broker that has its variables");
     add_event(command, "--until", replay.log.until, "stop the run after this event");
     add_event(command, "--break-at", replay.log.break_at,
               "raise SIGTRAP before this event, for a debugger; FAIL-20: 20 "
               "events before the failure");
-    add_event(command, "--branch-at", replay.branch_at,
+    add_event(command, "--branch-at", replay.what_if.branch_at,
               "count how often the run fails if the order of events and the latencies of messages "
               "differ after this event");
     command.add_flag("--inevitable", replay.inevitable,
                      "find the event after which the run fails, whatever follows");
     command
         .add_option("--seeds", replay.branches,
-                    "runs of --branch-at (default 100), or of --inevitable for each event "
+                    "futures of --branch-at (default 100), of a what-if (default none), or of "
+                    "--inevitable for each event "
                     "(default 40)")
         ->check(CLI::Range(std::uint64_t{1}, std::uint64_t{1'000'000}));
     command
@@ -322,6 +367,7 @@ void add_replay_command(CommandLine& line) {
                   "for git bisect: exit 0 if the failure is gone, 1 if its signature is "
                   "the same, else 125")
         ->excludes("--branch-at", "--inevitable");
+    replay.what_if.add_options(command);
     command.add_flag("--watch", replay.watch, "replay after every build, until Ctrl-C");
     command.add_flag("--watched", watched)->group("");
     command.footer(

@@ -91,8 +91,9 @@ bool keep_recorded_page(const files::path& page) {
 }
 
 ExitCode report_run(const Subject& subject, const ReportCommand& command) {
-    auto const [result, timeline, has_diverged] = tell_run(
+    RunStory story = tell_run(
         subject, {.full_report = true, .excerpt = ExcerptOptions{}, .find_needed_faults = true});
+    const auto& [result, timeline, has_diverged] = story;
     std::string const again = subject.as_typed();
     std::string out = command.out;
     if (subject.folder.empty()) {
@@ -117,8 +118,11 @@ ExitCode report_run(const Subject& subject, const ReportCommand& command) {
             say(reports::futures_sentence(*decision) + "\n" + decision->deciding_lines);
         }
     }
+    std::string const campaign = subject.folder.empty() ? "" : campaign_page_from(subject.folder);
     std::string const page =
-        page_of(of, result, timeline, again, decision ? &*decision : nullptr, suspects_of(subject));
+        page_of(of, result, timeline, investigate(subject, InvestigateFor::page, story).states,
+                {again, campaign.empty() ? "" : link_base(out, subject.folder) + campaign,
+                 decision ? &*decision : nullptr, suspects_of(subject)});
     return worse(write_page(out, page),
                  decision && decision->is_stopped ? stop.exit_code() : ExitCode::ok);
 }

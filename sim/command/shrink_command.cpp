@@ -2,6 +2,7 @@
 #include "files/installation.h"
 #include "files/write_file.h"
 #include "reports/diagnosis/diagnosis.h"
+#include "reports/results/groups.h"
 #include "scenarios/parser.h"
 #include "scenarios/src/load/settings.h"
 #include "sim/command/command_line.h"
@@ -39,7 +40,11 @@ std::string size_text(const ShrinkSize& size) {
 
 /// One line for each fault and setting that is kept, and one that counts the removed faults.
 std::string kept_text(const ShrinkResult& result) {
-    const char* const verdict = result.finished ? "needed" : "kept, perhaps not needed";
+    // If fewer other seeds fail, all may pass without a fault by chance.
+    constexpr std::uint64_t telling = 3;
+    const char* const verdict = !result.finished               ? "kept, perhaps not needed"
+                                : result.rate.failed < telling ? "needed by this seed"
+                                                               : "needed";
     std::string text;
     std::size_t removed = 0;
     for (const auto& [id, is_kept] : result.faults) {
@@ -55,17 +60,11 @@ std::string kept_text(const ShrinkResult& result) {
     for (const std::string& setting : result.settings) {
         text += fmt::format("  setting {}  {}\n", setting, verdict);
     }
-    return text;
-}
-
-/// A valid scenario name, made from the file name.
-std::string name_for(const files::path& path) {
-    std::string name;
-    for (char const c : path.stem().string()) {
-        bool const plain = (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '-';
-        name += plain ? c : '-';
+    if (result.finished) {
+        text += fmt::format("  it also fails with {} of {} other seeds\n", result.rate.failed,
+                            result.rate.seeds);
     }
-    return name;
+    return text;
 }
 
 /// The file name from which the scenario gets its name: `out`, or shrunk.json for standard output.
@@ -92,7 +91,11 @@ void save_others(const Subject& subject, const ShrinkResult& result) {
             break;
         }
         auto const folder =
-            write_bundle(findings_folder(subject), BundleOf{shown.first, "", shown.second}).folder;
+            write_bundle(findings_folder(subject), BundleOf{.scenario = shown.first,
+                                                            .seed = shown.second,
+                                                            .patch = subject.repro->patch,
+                                                            .patch_name = subject.repro->mutant})
+                .folder;
         if (folder) {
             ++saved;
             say("found another failure while shrinking: {}\n    {} replay {}\n", signature,
@@ -104,7 +107,7 @@ void save_others(const Subject& subject, const ShrinkResult& result) {
 /// The smallest scenario so far, named after its file.
 Settings settings_for(const ShrinkResult& result, const std::string& out) {
     Scenario named = result.scenario;
-    named.name = name_for(file_for(out));
+    named.name = name_for_file("--out", file_for(out));
     named.path = file_for(out).string();
     return Settings{named};
 }
@@ -129,7 +132,7 @@ RunResult write_shrunk(const ShrinkResult& result, const std::string& out,
                   render_text(read.diagnostics, 1));
     }
     RunResult run = run_once(*read.scenario, result.seed);
-    if (run.signature != signature) {
+    if (reports::group_of(run.signature) != reports::group_of(signature)) {
         fail_with(ExitCode::internal, "the shrunk scenario fails with \"{}\"", run.signature);
     }
     require_written(write_file(out, text), out);
@@ -146,14 +149,10 @@ std::string out_of(const ShrinkCommand& command, const Subject& subject) {
 
 ExitCode shrink_run(const Subject& subject, const ShrinkCommand& command) {
     std::string const out = out_of(command, subject);
-    if (std::string const name = name_for(file_for(out)); name.size() < 3 || name.size() > 64) {
-        fail_with(ExitCode::usage,
-                  "--out {}: the scenario is named after the file: use 3 to 64 letters, digits and "
-                  "dashes",
-                  out);
-    }
+    name_for_file("--out", file_for(out));  // fails before the work
     std::int64_t const began_ns = cpu_ns();
-    RunResult const original = run_subject(subject);
+    RunResult const original =
+        run_subject(subject, {.find_needed_faults = subject.recalled().has_value()});
     // An attempt that begins within the budget may take ten times as long as the original run.
     std::int64_t const grace_ns = 2 * second_ns + (cpu_ns() - began_ns) * 10;
     if (original.verdict != RunVerdict::fail) {
@@ -169,6 +168,9 @@ ExitCode shrink_run(const Subject& subject, const ShrinkCommand& command) {
     }
     if (!original.violations.empty()) {
         how.violated_at = original.violations.front().time;
+    }
+    if (original.diagnosis.needed) {
+        how.sufficient = original.diagnosis.needed->ids;
     }
     how.original = {.events = original.events, .virtual_ns = original.virtual_ns};
     how.spread = [&](std::uint64_t count, const auto& attempt) -> std::vector<std::string> {
@@ -223,7 +225,7 @@ ExitCode shrink_run(const Subject& subject, const ShrinkCommand& command) {
             "\"events_before\":{},\"events\":{},\"faults_before\":{},\"faults\":{},\"brokers\":{},"
             "\"messages\":{},\"virtual_ns\":{},\"tries\":{},\"wall_ms\":{},\"finished\":{},"
             "\"settings\":[{}]}}",
-            json_quoted(out), json_quoted(original.signature), seed_text(result.seed),
+            json_quoted(out), json_quoted(written.signature), seed_text(result.seed),
             original.events, result.after.events, original.plan.size(), result.after.faults,
             result.after.brokers, result.after.messages, result.after.virtual_ns, result.tries, ms,
             result.finished, fmt::join(settings, ",")));
@@ -242,7 +244,8 @@ ExitCode shrink_run(const Subject& subject, const ShrinkCommand& command) {
         fmt::format("{} faults, {} events", original.plan.size(), original.events),
         size_text(result.after), failure_text(written));
     if (out != standard_output) {
-        say("to run it:\n    {} run {}\n", program_call(), shell_quoted(out));
+        say("to run it:\n    {} run {}{}\n", program_call(), shell_quoted(out),
+            subject.patch_option());
     }
     return stop.asked() ? stop.exit_code() : ExitCode::ok;
 }

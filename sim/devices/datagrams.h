@@ -58,6 +58,8 @@ public:
     [[nodiscard]] const std::vector<DatagramInFlight>& in_flight() const {
         return in_flight_.slots();
     }
+    /// It will not arrive.
+    void lose(std::uint32_t slot) { in_flight_.at(slot).evicted = true; }
     /// Counts a datagram that is lost because its receiver is down.
     void count_lost() { ++lost_; }
     /// The number of datagrams that never reached a node, excluding drops from full queues.

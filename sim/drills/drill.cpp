@@ -120,7 +120,8 @@ void Operator::tell_log() {
     }
 }
 
-void Operator::expect(bool holds, std::string_view rule, std::string_view otherwise) {
+void Operator::expect(bool holds, std::string_view rule, std::string_view otherwise,
+                      std::source_location where) {
     outcome_.is_judged = true;
     if (holds) {
         return;
@@ -132,7 +133,7 @@ void Operator::expect(bool holds, std::string_view rule, std::string_view otherw
             (text += std::exchange(separator, "; ")) += line;
         }
     }
-    outcome_.breach = {std::string{rule}, std::move(text)};
+    outcome_.breach = {std::string{rule}, std::move(text), where};
     throw Breached{};
 }
 

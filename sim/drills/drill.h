@@ -11,6 +11,7 @@
 #include "sim/devices/disk_file.h"
 
 #include <optional>
+#include <source_location>
 #include <string>
 #include <vector>
 
@@ -35,6 +36,7 @@ struct DrillOutcome {
     struct Breach {
         std::string rule;  // with its detail: "R27.started"
         std::string text;
+        std::source_location where;
     };
 
     /// The operator's steps, and the target's log lines (indented).

@@ -60,7 +60,8 @@ public:
     void tell_log();
 
     /// Checks one promise of the manual. otherwise: what the target did instead.
-    void expect(bool holds, std::string_view rule, std::string_view otherwise);
+    void expect(bool holds, std::string_view rule, std::string_view otherwise,
+                std::source_location where = std::source_location::current());
 
     const DrillPlan& plan;
     broker::Random random;

@@ -1,3 +1,3 @@
 brokersim_library(brokersim_engine brokersim::engine
-    SOURCES host_clock.cpp spill_file.cpp work_text.cpp
+    SOURCES host_clock.cpp spill_file.cpp state_tree.cpp work_text.cpp
     LINK brokersim::scenarios broker::env)

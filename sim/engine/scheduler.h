@@ -49,6 +49,8 @@ struct Work {
     std::uint32_t target = 0;
     std::uint32_t incarnation = 0;
     std::uint32_t payload = 0;
+
+    friend bool operator==(const Work&, const Work&) = default;
 };
 
 class Scheduler {
@@ -78,18 +80,33 @@ public:
     Work pop() {
         Item const item = heap_is_next() ? take_from_heap() : soon_[--soon_count_];
         now_ = item.at;
+        order_ = item.order;
         ++events_;
         return item.work;
     }
+    /// How many events were scheduled so far, and the place of the present one among them.
+    [[nodiscard]] std::uint64_t scheduled() const { return sequence_; }
+    [[nodiscard]] std::uint64_t scheduled_as() const { return order_ % (1ULL << sequence_bits); }
+    /// All scheduled work, in the order in which it is due.
+    [[nodiscard]] std::vector<std::pair<Time, Work>> pending() const {
+        std::vector<Item> items = all_items();
+        std::ranges::sort(items, [](const Item& a, const Item& b) { return Later{}(b, a); });
+        std::vector<std::pair<Time, Work>> due;
+        due.reserve(items.size());
+        for (const Item& item : items) {
+            due.emplace_back(item.at, item.work);
+        }
+        return due;
+    }
     /// Advances the time without an event, for runs on real brokers. Requires now <= next_time().
     void pass_to(Time now) { now_ = std::max(now_, now); }
-    /// Delays all scheduled work for which `is_delayed` returns true. For runs on real brokers.
+    /// Delays all scheduled work for which `is_delayed` returns true.
     template <class IsDelayed>
     void postpone(Duration by, IsDelayed is_delayed) {
-        std::vector<Item> items = std::exchange(heap_, {});
-        items.insert(items.end(), far_.begin(), far_.end());
-        items.insert(items.end(), soon_.data(), soon_.data() + std::exchange(soon_count_, 0));
+        std::vector<Item> items = all_items();
+        heap_.clear();
         far_.clear();
+        soon_count_ = 0;
         for (Item& item : items) {
             item.at = is_delayed(item.work) ? item.at + by : item.at;
             add_to_heap(item);
@@ -119,6 +136,12 @@ private:
         }
     };
 
+    [[nodiscard]] std::vector<Item> all_items() const {
+        std::vector<Item> items = heap_;
+        items.insert(items.end(), far_.begin(), far_.end());
+        items.insert(items.end(), soon_.data(), soon_.data() + soon_count_);
+        return items;
+    }
     void insert(Time at, std::uint64_t tie, const Work& work) {
         ++sequence_;
         Item const item{std::max(at, now_), tie | sequence_, work};
@@ -171,6 +194,7 @@ private:
     std::vector<Item> far_;
     std::uint64_t sequence_ = 0;  // counts the scheduled events; below 2^40 in any run
     std::uint64_t events_ = 0;
+    std::uint64_t order_ = 0;  // of the present event
     Time now_;
 };
 

@@ -1,17 +1,16 @@
-// Repeats a failed run twice: once for its events and state hashes, once for its story.
+// Repeats a failed run twice: once for its story, and once to investigate it.
 #include "sim/findings/bundle.h"
 
 #include "faults/fault.h"
 #include "files/escape.h"
 #include "files/text_input.h"
 #include "files/write_file.h"
+#include "reports/diagnosis/explain.h"
 #include "reports/diagnosis/lanes.h"
 #include "reports/history/json_fields.h"
 #include "reports/pages/run_page.h"
 #include "reports/results/results.h"
 #include "scenarios/writer.h"
-#include "sim/engine/run_watch.h"
-#include "sim/findings/event_log.h"
 #include "sim/findings/run_text.h"
 #include "sim/planted/mutant.h"
 #include "sim/run/scripted_plan.h"
@@ -34,26 +33,11 @@ namespace files = std::filesystem;
 constexpr std::size_t bundle_bytes_max = std::size_t{8} << 20U;
 constexpr std::size_t named_messages_max = 10'000;
 
-/// Ends a run soon after the event `last`, and unlike EventLog::until() with a result.
-class EndAfter final : public RunWatch {
-public:
-    explicit EndAfter(std::uint64_t last) : last_{last} {}
-
-    [[nodiscard]] bool ends_run() const override { return event_ > last_; }
-    void on_event(std::uint64_t event, Time /*now*/, const Work& /*work*/) override {
-        event_ = event;
-    }
-    void on_end() override {}
-
-private:
-    std::uint64_t last_;
-    std::uint64_t event_ = 0;
-};
-
 /// The command-line words that name the run: its scenario and seed, which work on every machine. A
-/// scenario made while shrinking has no file, so then the words name the bundle.
+/// scenario made while shrinking has no file, and none names a patch, so then the words name the
+/// bundle.
 std::string subject_of(const BundleOf& of, const files::path& root, const files::path& folder) {
-    return of.path.empty()
+    return of.path.empty() || !of.patch.empty()
                ? shell_quoted((root.filename() / folder.lexically_relative(root)).string())
                : typed_run(of.path, of.seed);
 }
@@ -79,7 +63,8 @@ reports::Repro make_repro(const BundleOf& of, const RunResult& result,
     repro.commit = id.commit;
     repro.dirty = id.dirty;
     repro.build = id.build;
-    repro.mutant = mutant_name(of.scenario.plant);
+    repro.mutant = of.patch.empty() ? mutant_name(of.scenario.plant) : of.patch_name;
+    repro.patch = of.patch;
     for (const Element& element : result.plan) {
         repro.plan.push_back(reports::Repro::PlanElement{
             reports::canonical_json(write_element(element)), !element.scripted});
@@ -103,6 +88,10 @@ reports::Repro make_repro(const BundleOf& of, const RunResult& result,
     for (const FaultLine& fault : result.faults) {
         repro.faults.push_back(reports::Repro::FaultRow{fault.id, std::string{name_of(fault.kind)},
                                                         fault.target, fate_text(fault.fate)});
+    }
+    if (const std::optional<reports::NeededFaults>& needed = result.diagnosis.needed) {
+        repro.fewest_faults_are = needed->is_minimal ? "needed" : "sufficient";
+        repro.fewest_faults = needed->ids;
     }
     return repro;
 }
@@ -165,18 +154,10 @@ std::expected<std::string, std::string> write_files(const files::path& folder,
     return folder.string();
 }
 
-/// Builds all files of the bundle except repro.json. Repeats the run to record its events.
-BundleFiles files_of(const BundleOf& of, const RunResult& result, const reports::Timeline& timeline,
-                     const std::string& history, const std::string& subject) {
-    std::string lines;
-    EventLog events{[&](std::string_view line) { lines += line; }};
-    EventRange const around = EventRange::around(failed_at(result));
-    events.print({std::max<std::uint64_t>(around.from, 1), around.to});
-    EndAfter end{std::max<std::uint64_t>(around.to, reports::event_marks_max)};
-    RunResult const marked = run_once(
-        of.scenario, of.seed,
-        events.marking(
-            {.judge = false, .sink = &events, .diagnose = false, .plan = of.plan, .watch = &end}));
+/// Builds all files of the bundle except repro.json.
+BundleFiles files_of(const BundleOf& of, RunResult& result, const reports::Timeline& timeline,
+                     const std::string& history, PageExtras extras) {
+    Investigation const found = investigate(of.scenario, timeline, InvestigateFor::bundle, result);
     reports::LaneFilter lanes;
     if (!result.diagnosis.messages.empty()) {
         lanes.messages = {result.diagnosis.messages.front()};
@@ -186,24 +167,24 @@ BundleFiles files_of(const BundleOf& of, const RunResult& result, const reports:
     return {{"tree.diff", source_id().diff},
             {"scenario.json", scripted_scenario(of, result)},
             {"failure.txt", failure_text(result)},
-            {"explain.txt", failure_story(result, timeline)},
+            {"explain.txt", reports::explain_text(timeline, result.diagnosis)},
             {"report.txt", report_text(result)},
-            {"events.txt", lines},
+            {"events.txt", found.events},
             {"timeline.txt", reports::lanes_text(timeline, lanes)},
-            {"report.html", page_of(of, result, timeline, subject)},
-            {"trace.hash", reports::encode_marks(events.with_states(marked.states))},
-            {"history.jsonl", history}};
+            {"report.html", page_of(of, result, timeline, found.states, extras)},
+            {"trace.hash", reports::encode_marks(found.marks)},
+            {"history.jsonl", history},
+            {investigation_file, investigation_json(found, result, source_id().source)}};
 }
 
 }  // namespace
 
 std::string page_of(const BundleOf& of, const RunResult& result, const reports::Timeline& timeline,
-                    const std::string& subject, const reports::FutureCurve* futures,
-                    const std::string& suspects) {
+                    std::string_view states, const PageExtras& extras) {
     reports::Repro const repro = make_repro(of, result, timeline);
     std::string story;
     if (result.verdict == RunVerdict::fail) {
-        story = failure_story(result, timeline);
+        story = reports::explain_text(timeline, result.diagnosis);
     }
     std::string headline = result.judged ? headline_of(result) : "";
     if (result.verdict == RunVerdict::void_run && !result.void_reasons.empty()) {
@@ -212,9 +193,26 @@ std::string page_of(const BundleOf& of, const RunResult& result, const reports::
         headline = result.inconclusive_reasons.front();
     }
     bool const is_harmless = result.judged && result.judgement.anomalies.empty();
-    return reports::run_page(reports::RunPage{
-        repro, timeline, result.diagnosis, story, report_text(result), subject, headline, futures,
-        suspects, is_harmless, excuses_of(result), result.send_rates, result.ack_gap});
+    return reports::run_page(
+        reports::RunPage{repro, timeline, result.diagnosis, story, report_text(result),
+                         extras.subject, headline, extras.futures, extras.suspects, is_harmless,
+                         excuses_of(result), result.send_rates, result.ack_gap, extras.campaign, states});
+}
+
+std::string campaign_page_from(const std::string& bundle) {
+    constexpr int depth_max = 4;  // CAMPAIGN/findings/[VARIATION/]SIGNATURE/SEED
+    std::error_code error;
+    files::path folder = files::weakly_canonical(files::absolute(bundle, error), error);
+    std::string up = "../";
+    for (int depth = 1; depth <= depth_max; ++depth, up += "../") {
+        bool const is_findings = folder.filename() == "findings";
+        folder = folder.parent_path();
+        if (is_findings && (files::exists(folder / "manifest.json", error) ||
+                            files::exists(folder / "report.html", error))) {
+            return up + "report.html";
+        }
+    }
+    return "";
 }
 
 WrittenBundle write_bundle(const std::string& root, const BundleOf& of) {
@@ -231,9 +229,10 @@ WrittenBundle write_bundle(const std::string& root, const BundleOf& of) {
     RunResult result = run_once(of.scenario, of.seed, options);
     reports::Repro const repro = make_repro(of, result, timeline);
     files::path const folder = folder_for(root, repro);
-    BundleFiles const others =
-        of.repro_only ? BundleFiles{}
-                      : files_of(of, result, timeline, history, subject_of(of, root, folder));
+    BundleFiles const others = of.repro_only ? BundleFiles{}
+                                             : files_of(of, result, timeline, history,
+                                                        {.subject = subject_of(of, root, folder),
+                                                         .campaign = campaign_page_from(folder)});
     return {write_files(folder, repro, others), std::move(result)};
 }
 

@@ -3,6 +3,7 @@
 
 #include "reports/diagnosis/futures.h"
 #include "scenarios/src/format/scenario.h"
+#include "sim/inspect/investigation.h"
 #include "sim/planted/source_id.h"
 #include "sim/run.h"
 
@@ -20,13 +21,24 @@ struct BundleOf {
     std::uint64_t seed = 0;
     const std::vector<Element>* plan = nullptr;  // the recorded fault plan; nullptr: draw it
     bool repro_only = false;  // write only repro.json, from which the other files can be made
+    /// A bug from outside the catalogue that this program has, as a diff, and its name.
+    std::string patch = {};
+    std::string patch_name = {};
 };
 
-/// The HTML page of a run that was made with a timeline. subject: as typed on a command line.
-/// futures, and suspects (the text of `locate`): optional sections.
+struct PageExtras {
+    std::string subject;        // as typed on a command line
+    std::string campaign = {};  // the link to the page of its campaign; empty: it has none
+    const reports::FutureCurve* futures = nullptr;
+    std::string suspects = {};  // the text of `locate`
+};
+/// The HTML page of a run that was made with a timeline, and investigated.
 std::string page_of(const BundleOf& of, const RunResult& result, const reports::Timeline& timeline,
-                    const std::string& subject, const reports::FutureCurve* futures = nullptr,
-                    const std::string& suspects = {});
+                    std::string_view states, const PageExtras& extras);
+/// The path from the folder of a bundle to the page of the campaign that holds it; empty: none
+/// does.
+std::string campaign_page_from(const std::string& bundle);
+
 /// Where bundles go unless a command names another folder.
 inline constexpr const char* usual_bundles = "runs/last";
 

@@ -354,50 +354,6 @@ std::string failure_sentence(const RunResult& result) {
     return result.violated.empty() ? "" : result.violated.front();
 }
 
-namespace {
-
-/// Lists the rarest probes that were reached only by the broker process that broke the first
-/// rule: a bug often shows in code that no other broker ran.
-std::string probes_alone(const RunResult& result) {
-    if (result.violations.empty()) {
-        return "";
-    }
-    const Violation& first = result.violations.front();
-    auto const is_its_own = [&](const NodeLife& life) {
-        return life.node == first.node && life.incarnation == first.incarnation;
-    };
-    std::vector<std::pair<std::uint64_t, std::size_t>> alone;  // count and probe
-    for (std::size_t i = 0; i < broker::probe_count; ++i) {
-        auto const probe = static_cast<broker::Probe>(i);
-        std::uint64_t own = 0;
-        std::uint64_t others = 0;
-        for (const NodeLife& life : result.lives) {
-            (is_its_own(life) ? own : others) += life.probes.count(probe);
-        }
-        if (own > 0 && others == 0) {
-            alone.emplace_back(own, i);
-        }
-    }
-    constexpr std::size_t listed_max = 8;
-    std::ranges::sort(alone);
-    std::string text;
-    for (const auto& [count, i] : std::span{alone}.first(std::min(alone.size(), listed_max))) {
-        broker::append_text(text, "  {} ({}): {}\n", broker::probe_names[i], count,
-                            broker::probe_meanings[i]);
-    }
-    return text.empty()
-               ? ""
-               : fmt::format("only n{}/{} reached these probes{}:\n{}", first.node,
-                             first.incarnation,
-                             alone.size() > listed_max ? ", and more frequent ones" : "", text);
-}
-
-}  // namespace
-
-std::string failure_story(const RunResult& result, const reports::Timeline& timeline) {
-    return reports::explain_text(timeline, result.diagnosis) + probes_alone(result);
-}
-
 std::string headline_of(const RunResult& result) {
     using reports::RunIs;
     RunIs const run = result.stuck              ? RunIs::stuck
@@ -438,6 +394,9 @@ std::string verdict_text(const RunResult& result) {
     Document cause{Document::Text{"  "}};
     reports::write_cause(cause, result.diagnosis);
     write_legend(cause, result);
+    if (!result.diagnosis.rule_source.empty()) {
+        cause.fact(result.violated.front() + " is checked in", {result.diagnosis.rule_source});
+    }
     if (!result.signature.empty()) {
         cause.fact("signature", {result.signature});
     }
@@ -466,9 +425,11 @@ std::string closing_block(const RunResult& result, const std::string& path,
           fmt::format("replay {} --log full --until {}", run,
                       std::max<std::uint64_t>(result.events, 1) - 1));
     offer(is_lost, "stop there in a debugger",
-          fmt::format("replay {} --break-at {}", run, result.events));
+          fmt::format("replay {} --debug {}", run, result.events));
     offer(!is_lost, "see what happened", "replay " + what + " --log short");
     offer(has_story, "explain it", "explain " + what);
+    offer(has_story, "see what each process believed",
+          fmt::format("replay {} --state-at FAIL", what));
     offer(!is_lost, "see it in a browser", "report " + what);
     if (has_story && program_call() == call_in_checkout && result.system.empty()) {
         offers.command("to rank the functions that may cause it, after another build",

@@ -59,9 +59,6 @@ std::string probe_line(const std::string& scenario, std::uint64_t seeds,
 
 /// The first violation, as one line.
 std::string failure_sentence(const RunResult& result);
-/// Describes what happened to the affected message, and lists the probes that only the offending
-/// broker reached.
-std::string failure_story(const RunResult& result, const reports::Timeline& timeline);
 
 /// The faults of a run, and whether each took effect.
 std::string fate_table(const RunResult& result);

@@ -2,6 +2,7 @@
 #include "sim/findings/subject.h"
 
 #include "faults/fault.h"
+#include "files/escape.h"
 #include "files/text_input.h"
 #include "reports/diagnosis/timeline.h"
 #include "reports/results/upgrade.h"
@@ -10,6 +11,9 @@
 #include "scenarios/writer.h"
 #include "sim/findings/run_text.h"
 #include "sim/planted/mutant.h"
+#include "sim/planted/mutant_build.h"
+#include "sim/planted/source_id.h"
+#include "sim/process/own_executable.h"
 #include "sim/process/watched_process.h"
 #include "sim/selection/scenarios.h"
 
@@ -18,6 +22,7 @@
 #include <algorithm>
 #include <expected>
 #include <filesystem>
+#include <ranges>
 #include <string_view>
 
 namespace brokersim {
@@ -53,39 +58,19 @@ files::path repro_of(const std::string& name) {
     return named != found.end() ? *named : found.size() == 1 ? found.front() : files::path{};
 }
 
-/// The recorded plan, parsed as a script; nothing if this build cannot parse it.
+/// The recorded plan; nothing if this build cannot parse it.
 std::optional<std::vector<Element>> read_plan(const Scenario& scenario,
                                               const reports::Repro& repro) {
-    Scenario bare = scenario;
-    bare.faults.script.clear();
-    bare.faults.random.clear();
-    bare.faults.swarm = false;
-    bare.regressions.clear();
-    bare.plant.clear();
-    bare.expect = ExpectSpec{};
-    bare.expect.holds = {"safety"};  // the parser accepts this with any workload and faults
-    std::string text = write_scenario(bare);
-    std::string script;
-    for (const reports::Repro::PlanElement& element : repro.plan) {
-        script += (script.empty() ? "" : ",") + element.json;
-    }
-    std::string const from = "\"faults\": {";
-    std::size_t const at = text.find(from);
-    if (at == std::string::npos) {
+    auto plan = parse_faults(
+        scenario,
+        {std::from_range, repro.plan | std::views::transform(&reports::Repro::PlanElement::json)});
+    if (!plan) {
         return std::nullopt;
     }
-    text.insert(at + from.size(), "\"script\": [" + script + "], ");
-    ParseOutcome const outcome = parse_scenario_text(scenario.path, text);
-    if (!outcome.scenario || outcome.scenario->faults.script.size() != repro.plan.size()) {
-        return std::nullopt;
+    for (auto&& [element, recorded] : std::views::zip(*plan, repro.plan)) {
+        element.scripted = !recorded.drawn;
     }
-    std::vector<Element> plan;
-    for (std::size_t i = 0; i < repro.plan.size(); ++i) {
-        Element element = outcome.scenario->faults.script[i];
-        element.scripted = !repro.plan[i].drawn;
-        plan.push_back(std::move(element));
-    }
-    return plan;
+    return std::move(*plan);
 }
 
 bool same_plan(const std::vector<Element>& drawn, const reports::Repro& repro) {
@@ -155,12 +140,74 @@ void refuse_folder_of_bundles(const std::string& folder) {
 
 }  // namespace
 
+std::expected<std::vector<Element>, std::string> parse_faults(
+    const Scenario& scenario, const std::vector<std::string>& faults) {
+    Scenario bare = scenario;
+    bare.faults.script.clear();
+    bare.faults.random.clear();
+    bare.faults.swarm = false;
+    bare.regressions.clear();
+    bare.plant.clear();
+    bare.expect = ExpectSpec{};
+    bare.expect.holds = {"safety"};  // the parser accepts this with any workload and faults
+    std::string text = write_scenario(bare);
+    std::string const from = "\"faults\": {";
+    std::size_t const at = text.find(from);
+    if (at == std::string::npos) {
+        return std::unexpected{"the scenario takes no faults"};
+    }
+    text.insert(at + from.size(), fmt::format("\"script\": [\n{}\n], ", fmt::join(faults, ",\n")));
+    ParseOutcome const outcome = parse_scenario_text(scenario.path, text);
+    if (!outcome.scenario || outcome.scenario->faults.script.size() != faults.size()) {
+        return std::unexpected{render_text(outcome.diagnostics, 1)};
+    }
+    return std::vector<Element>{std::from_range, outcome.scenario->faults.script};
+}
+
+std::optional<PatchFile> Subject::patch() const {
+    if (!repro || repro->patch.empty()) {
+        return std::nullopt;
+    }
+    return value_or_fail(parse_patch(repro->mutant + ".patch", repro->patch, Origin::outside),
+                         ExitCode::cannot_judge, name);
+}
+
+std::string Subject::patch_option() const {
+    // build_patched() leaves a copy beside its program.
+    return patch() ? " --patch " + shell_quoted(files::path{own_executable()}
+                                                    .replace_filename(repro->mutant + ".patch")
+                                                    .string())
+                   : "";
+}
+
+void Subject::hand_over(const std::vector<std::string>& arguments) const {
+    if (std::optional<PatchFile> const bug = patch(); !bug) {
+        brokersim::hand_over(scenario, arguments);
+    } else if (planted_mutant() != bug->name) {
+        std::string const program = build_patched(*bug);
+        become_executable(program, arguments);
+        fail_with(ExitCode::environment, "cannot start {}", program);
+    }
+}
+
 std::string Subject::reproducing_path() const {
-    if (!repro) {
-        return name;
+    if (!repro || !repro->patch.empty()) {
+        return repro ? "" : name;
     }
     std::optional<Scenario> const now = parse_scenario(repro->scenario_path).scenario;
     return !plan && now && now->hash == scenario.hash ? repro->scenario_path : "";
+}
+
+std::optional<Recalled> Subject::recalled() const {
+    if (!repro || repro->source != source_id().source) {
+        return std::nullopt;
+    }
+    Recalled known{repro->trace_hash, repro->signature};
+    if (!repro->fewest_faults_are.empty()) {
+        known.needed = {.is_minimal = repro->fewest_faults_are == "needed",
+                        .ids = repro->fewest_faults};
+    }
+    return known;
 }
 
 std::string Subject::as_typed() const {
@@ -178,6 +225,16 @@ RunStory tell_run(const Subject& subject, RunOptions options) {
             "diverge");
     }
     return story;
+}
+
+Investigation investigate(const Subject& subject, InvestigateFor purpose, RunStory& story) {
+    std::string const kept =
+        subject.folder.empty() ? ""
+                               : read_bytes(subject.folder + "/" + investigation_file).value_or("");
+    std::optional<Investigation> recalled =
+        recall_investigation(kept, source_id().source, story.result);
+    return recalled ? std::move(*recalled)
+                    : investigate(subject.scenario, story.timeline, purpose, story.result);
 }
 
 std::uint32_t find_message(const reports::Timeline& timeline, const std::string& id) {
@@ -236,7 +293,7 @@ ExitCode observe(const SubjectWords& words, const std::vector<std::string>& argu
                  const std::function<ExitCode(const Subject&)>& work,
                  const std::function<ExitCode(const Subject&)>& on_timeout) {
     Subject const subject = find_subject(words);
-    hand_over(subject.scenario, arguments);
+    subject.hand_over(arguments);
     if (subject.is_unseen()) {
         fail_with(ExitCode::unsupported,
                   "this run ends its process ({}), so it cannot be observed; use `replay`",
@@ -258,6 +315,7 @@ RunResult run_subject(const Subject& subject, RunOptions options) {
                    RunTimer::AtLimit::keep_running};
     options.watch = &timer;
     options.plan = subject.recorded_plan();
+    options.recalled = subject.recalled();
     return run_once(subject.scenario, subject.seed, options);
 }
 

@@ -4,11 +4,14 @@
 #include "files/file_kind.h"
 #include "reports/results/bundle.h"
 #include "scenarios/src/format/scenario.h"
+#include "sim/inspect/investigation.h"
+#include "sim/planted/patch_file.h"
 #include "sim/process/exit_code.h"
 #include "sim/process/run_program.h"
 #include "sim/run.h"
 
 #include <cstdint>
+#include <expected>
 #include <functional>
 #include <optional>
 #include <string>
@@ -40,12 +43,24 @@ struct Subject {
     [[nodiscard]] const std::vector<Element>* recorded_plan() const {
         return plan ? &*plan : nullptr;
     }
+    /// Empty unless a program of the same sources has written the bundle.
+    [[nodiscard]] std::optional<Recalled> recalled() const;
+    /// The bug from outside the catalogue with which the bundle was recorded.
+    [[nodiscard]] std::optional<PatchFile> patch() const;
+    /// " --patch FILE" if `run` needs that to play a scenario of this run; else empty.
+    [[nodiscard]] std::string patch_option() const;
+    /// If another program has the planted bug or the patch, that takes over, with these arguments.
+    void hand_over(const std::vector<std::string>& arguments) const;
     /// The words that name this run on a command line.
     [[nodiscard]] std::string as_typed() const;
     /// The scenario file that reproduces this run with its seed. Empty if only the bundle does,
     /// because the file has changed or this build draws another fault plan.
     [[nodiscard]] std::string reproducing_path() const;
 };
+
+/// Parses faults as the script of this scenario would hold them. Errors: the parser's text.
+std::expected<std::vector<Element>, std::string> parse_faults(
+    const Scenario& scenario, const std::vector<std::string>& faults);
 
 /// Finds the run. Fails with usage, scenario, or cannot_judge (this build cannot read the bundle).
 Subject find_subject(const SubjectWords& words);
@@ -68,6 +83,9 @@ struct RunStory {
 };
 /// run_subject() with a timeline, for work that observe() runs. Warns if the run has diverged.
 RunStory tell_run(const Subject& subject, RunOptions options);
+
+/// investigate(), unless the subject's bundle has kept the result.
+Investigation investigate(const Subject& subject, InvestigateFor purpose, RunStory& story);
 
 /// The message with this id, PRODUCER/NUMBER. Fails with usage if the run has none.
 std::uint32_t find_message(const reports::Timeline& timeline, const std::string& id);

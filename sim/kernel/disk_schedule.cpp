@@ -63,7 +63,10 @@ broker::DiskDone DiskSchedule::wait() {
 }
 
 broker::DiskDone DiskSchedule::complete(std::uint32_t slot) {
-    run_.trace.line([&] { return operation_text(*host_.disk, slot); });
+    run_.trace.line([&] {
+        return host_.owner_of(host_.disk->operations().at(slot).id) +
+               operation_text(*host_.disk, slot);
+    });
     broker::DiskDone done = host_.disk->complete(slot);
     run_.trace.fold(done.op.value());
     bool const failed = done.outcome != broker::DiskOutcome::ok;

@@ -38,6 +38,9 @@ EventLoop::End EventLoop::run() {
     TripOnCheck const installed;
     schedule(Phase::run, config.warm_up);
     faults.connect(driven_.emplace(begin()).reach);
+    if (trace.observer() != nullptr) {
+        trace.observer()->on_machines(driven_->machines);
+    }
     while (phase != Phase::done) {
         if (watch_ != nullptr) {
             const Violations& violations = driven_->violations;
@@ -115,6 +118,9 @@ void EventLoop::review() {
     }
     credit_links();
     after_event();
+    if (trace.observer() != nullptr) {
+        trace.observer()->after_event();
+    }
 }
 
 void EventLoop::on_phase_event() {

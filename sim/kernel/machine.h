@@ -113,6 +113,8 @@ struct Machine {
 
     /// When its process wants its next step, on the monotonic clock. Requires up().
     [[nodiscard]] virtual Time next_deadline() const = 0;
+    /// The partition that a disk operation is for, followed by a blank; empty: none is known.
+    [[nodiscard]] virtual std::string owner_of(OpId /*operation*/) const { return ""; }
     [[nodiscard]] bool up() const { return state == HostState::up; }
     /// When the last step, timer, boot or disk operation that a fault has delayed is over. That may
     /// be long after the end of the fault.

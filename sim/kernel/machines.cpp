@@ -19,8 +19,9 @@ bool Machines::receives(const Machine& host, const DatagramInFlight& datagram) c
         return true;
     }
     context_.trace.line([&] {
-        return datagram.evicted ? std::string{"lost: its link was cut, or its queue was full"}
-                                : fmt::format("lost: n{} is down", host.number);
+        return fmt::format("{}; lost: {}", text_of(datagram.from, datagram.bytes),
+                           datagram.evicted ? "a fault or a full queue has dropped it"
+                                            : fmt::format("n{} is down", host.number));
     });
     context_.network.datagrams().count_lost();
     return false;

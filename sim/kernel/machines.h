@@ -3,6 +3,7 @@
 // stalled. A subclass runs the processes.
 #pragma once
 
+#include "sim/engine/state_tree.h"
 #include "sim/kernel/machine.h"
 
 #include <fmt/core.h>
@@ -67,6 +68,17 @@ public:
     void resume(Machine& host);
     void release_stall(Machine& host);
 
+    // For observers (machine_state.cpp).
+    [[nodiscard]] const RunContext& run() const { return context_; }
+    [[nodiscard]] const Machine& machine(std::uint32_t host) const { return *machines_[host]; }
+    /// What may have changed on a host since its state was written.
+    enum class Extent : std::uint8_t { no_step, one_step, all };
+    /// Writes the group "nN": the machine, what its process believes, and what its disk holds.
+    void write_state(StateTree& out, std::uint32_t host, Extent extent) const;
+    /// Writes the group "in_flight": messages, open requests and disk operations.
+    void write_in_flight(StateTree& out) const;
+    [[nodiscard]] virtual std::string client_name(std::uint32_t client) const = 0;
+
     // MachineControl
     bool pause(std::uint32_t host, Time until, std::uint32_t element) override;
     void end_pause(std::uint32_t host, std::uint32_t element) override;
@@ -110,6 +122,11 @@ protected:
     void add(Machine& host, DiskWatcher& watcher, const DiskSpec& disk);
     /// Handles an event of a process, a disk, a connection or a client. It may have waited.
     virtual void deliver(const Work& work) = 0;
+    /// Write to the open group of the host, and to that of its disk.
+    virtual void write_process(StateTree& out, std::uint32_t host, Extent extent) const = 0;
+    virtual void write_disk(StateTree& /*out*/, std::uint32_t /*host*/) const {}
+    /// What a datagram of this host says, and from whom it is.
+    [[nodiscard]] virtual std::string text_of(std::uint32_t from, ByteSpan datagram) const = 0;
     /// Counts the datagram as delivered or as lost, and returns whether it reaches the process.
     [[nodiscard]] bool receives(const Machine& host, const DatagramInFlight& datagram) const;
     /// The part of ClusterView::in_flight() that the machine shows, without the process.

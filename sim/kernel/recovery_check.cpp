@@ -40,11 +40,17 @@ std::string RecoveryCheck::lagging_voter(sys::LogId log) const {
     return {};
 }
 
-void RecoveryCheck::give_up(std::string_view rule, sys::LogId log, std::string_view text) {
+void RecoveryCheck::give_up(std::string_view rule, sys::LogId log, std::string_view text,
+                            std::source_location where) {
     std::string const label =
         run_.logs.size() > 1 ? fmt::format(" ({})", log_labels(run_.config)[log]) : "";
-    standstill_ = Stuck{std::string{rule}, fmt::format("after the faults, {}{}", text, label),
-                        run_.scheduler.events(), run_.now(), broker::PartitionId{log}};
+    standstill_ = Stuck{std::string{rule},
+                        fmt::format("after the faults, {}{}", text, label),
+                        run_.scheduler.events(),
+                        run_.now(),
+                        broker::PartitionId{log},
+                        {},
+                        where};
 }
 
 Phase RecoveryCheck::advance() {

@@ -30,7 +30,8 @@ private:
     /// The first log of which `holds` is true.
     template <class Holds>
     [[nodiscard]] std::optional<sys::LogId> first_log(Holds holds) const;
-    void give_up(std::string_view rule, sys::LogId log, std::string_view text);
+    void give_up(std::string_view rule, sys::LogId log, std::string_view text,
+                 std::source_location where = std::source_location::current());
     [[nodiscard]] Duration timeout() const { return Duration{run_.system.timeout.count()}; }
 
     const SystemContext& run_;

@@ -140,19 +140,21 @@ void SystemNode::broken(std::string_view rule, std::string_view text) {
     }
 }
 
-void SystemNode::reached(std::string_view probe) {
+void SystemNode::reached(std::string_view probe, std::source_location where) {
     if (takes_call() &&
         allows(std::ranges::contains(run_.system.probes, probe), "reached", probe)) {
-        run_.trace.line(
-            [&] { return fmt::format("n{}/{} reaches {}", id(), host.incarnation, probe); });
+        if (run_.trace.is_read()) {
+            run_.trace.report(fmt::format("n{}/{} reaches {}", id(), host.incarnation, probe),
+                              source_text(where));
+        }
         run_.announce(qualified(run_.system, probe), host.number, {});
     }
 }
 
-void SystemNode::log(std::string_view line) {
-    if (takes_call()) {
-        run_.trace.line(
-            [&] { return fmt::format("n{}/{} logs: {}", id(), host.incarnation, line); });
+void SystemNode::log(std::string_view line, std::string_view file, std::uint32_t number) {
+    if (takes_call() && run_.trace.is_read()) {
+        run_.trace.report(fmt::format("n{}/{} logs: {}", id(), host.incarnation, line),
+                          fmt::format("{}:{}", file, number));
     }
 }
 

@@ -110,8 +110,9 @@ public:
     sys::Facts& facts(sys::LogId log) override;
     void broken(std::string_view rule, std::string_view text) override;
     std::any& shared() override { return run_.shared; }
-    void reached(std::string_view probe) override;
-    void log(std::string_view line) override;
+    void reached(std::string_view probe, std::source_location where) override;
+    void log(std::string_view line, std::string_view file, std::uint32_t number) override;
+    [[nodiscard]] bool is_logged() const override { return run_.trace.has_sink(); }
 
 private:
     const SystemContext& run_;

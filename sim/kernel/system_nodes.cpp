@@ -165,6 +165,10 @@ void SystemNodes::release(SystemNode& node) {
             one.answer();
         } else {
             run_.trace.fold(broker::hash_bytes(one.datagram));
+            run_.trace.line([&] {
+                return fmt::format("to n{}: {}", one.to + 1,
+                                   text_of(node.host.index(), one.datagram));
+            });
             run_.network.datagrams().send(node.host.index(), one.to, std::move(one.datagram), 0,
                                           node.host.incarnation);
         }
@@ -241,13 +245,9 @@ void SystemNodes::on_datagram(const Work& work) {
     if (!receives(node.host, datagram)) {
         return;
     }
-    step(node, [this, &node, from = datagram.from + 1, bytes = std::move(datagram.bytes)] {
+    run_.trace.line([&] { return text_of(datagram.from, datagram.bytes); });
+    step(node, [&node, from = datagram.from + 1, bytes = std::move(datagram.bytes)] {
         std::string_view const message{reinterpret_cast<const char*>(bytes.data()), bytes.size()};
-        run_.trace.line([&] {
-            return fmt::format("from n{}: {}", from,
-                               run_.system.describe ? run_.system.describe(message)
-                                                    : fmt::format("{} bytes", message.size()));
-        });
         node.life.process->receive(from, message);
     });
 }

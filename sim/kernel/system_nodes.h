@@ -25,6 +25,10 @@ public:
     /// that it is up and not blocked.
     void step(SystemNode& node, std::function<void()> task);
 
+    [[nodiscard]] std::string client_name(std::uint32_t client) const override {
+        return run_.clients->control().name_of(client);
+    }
+
     // ProcessControl
     bool start(std::uint32_t host) override;
     bool stop(std::uint32_t host) override;
@@ -65,6 +69,8 @@ public:
 
 private:
     void deliver(const Work& work) override;
+    void write_process(StateTree& out, std::uint32_t host, Extent extent) const override;
+    [[nodiscard]] std::string text_of(std::uint32_t from, ByteSpan datagram) const override;
     void on_timer(const Work& work);
     void on_disk_done(const Work& work);
     void on_datagram(const Work& work);

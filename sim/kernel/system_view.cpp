@@ -1,6 +1,8 @@
 // Derives roles, and work in flight, from the facts that nodes report.
 #include "sim/kernel/system_nodes.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <ranges>
 
@@ -80,6 +82,47 @@ std::optional<PartitionView> SystemNodes::partition_view(std::uint32_t partition
     return leader_of(partition).transform([&](std::uint32_t leader) {
         return PartitionView{leader, *newest_members(partition), {}, broker::Offset{}};
     });
+}
+
+std::string SystemNodes::text_of(std::uint32_t from, ByteSpan datagram) const {
+    return fmt::format("from n{}: {}", from + 1,
+                       run_.system.describe
+                           ? run_.system.describe(
+                                 {reinterpret_cast<const char*>(datagram.data()), datagram.size()})
+                           : fmt::format("{} bytes", datagram.size()));
+}
+
+void SystemNodes::write_process(StateTree& out, std::uint32_t host, Extent /*extent*/) const {
+    const SystemNode& node = nodes_[host];
+    std::vector<std::string> const labels = log_labels(run_.config);
+    for (const auto& [label, copies] : std::views::zip(labels, run_.logs)) {
+        const ReportedLog& log = copies.log(host + 1);
+        out.open(StateTree::Name{label});
+        out.set("role", log.leads ? "leads" : "follows");
+        out.set_number("term", log.term);
+        out.set_number("snapshot", log.start);
+        out.set_number("last", log.last());
+        out.set_number("last_term", log.term_at(log.last()));
+        out.set_number("stored", log.stored);
+        out.set_number("committed", log.committed);
+        out.set_number("applied", log.applied);
+        out.set("voters", fmt::format("[{}]", fmt::join(log.members.voters, " ")));
+        out.set("learners", fmt::format("[{}]", fmt::join(log.members.learners, " ")));
+        out.close();
+    }
+    struct View final : sys::StateView {
+        explicit View(StateTree& to) : tree{to} {}
+        void add(std::string_view name, std::string_view value) override {
+            tree.set(StateTree::Name{name, false}, value);
+        }
+        StateTree& tree;
+    } view{out};
+    out.open("state");
+    out.set("blocked_in", node.fiber.waits() ? "a call of its disk" : "");
+    if (node.life.process) {
+        node.life.process->show_state(view);
+    }
+    out.close();
 }
 
 }  // namespace brokersim

@@ -2,7 +2,7 @@
 #include "sim/locate/locate.h"
 
 #include "reports/results/groups.h"
-#include "sim/findings/event_log.h"
+#include "sim/inspect/inspector.h"
 #include "sim/process/own_executable.h"
 #include "sim/runner/worker.h"
 

@@ -8,6 +8,7 @@
 #include "files/write_file.h"
 #include "reports/results/merge.h"
 #include "reports/results/stored_members.h"
+#include "sim/findings/bundle.h"
 #include "sim/findings/run_text.h"
 #include "sim/mutants/score.h"
 #include "sim/mutants/selection.h"
@@ -118,6 +119,11 @@ void add_first_detection(const Prepared& bug, const std::vector<CampaignOutcome>
     score.repro = request.patch.empty() ? fmt::format("{} replay {}", program_call(), run)
                                         : fmt::format("{} run {} --patch {}", program_call(), run,
                                                       shell_quoted(request.patch));
+    if (!request.patch.empty() && !command.json) {
+        SeedRequest failed = request;
+        failed.seed = found->first.seed;
+        say(Runner{command.runner}.report(failed, {.result = found->first}, usual_bundles).text);
+    }
     // A scenario can name only a bug of the catalogue. A run that hung or crashed its process would
     // do so again.
     if (command.shrink && request.patch.empty() && !reports::is_unseen(found->first)) {

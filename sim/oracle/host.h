@@ -128,6 +128,7 @@ struct EndedProcesses {
 struct Host final : Machine {
     using Machine::Machine;
 
+    const broker::Topics* topics = nullptr;
     broker::DiskUuid disk_uuid;
     std::uint32_t disks = 1;     // how many disks it has had, including the current one
     bool has_empty_disk = true;  // no broker has started on it
@@ -143,6 +144,10 @@ struct Host final : Machine {
     EndedProcesses ended;
 
     [[nodiscard]] Time next_deadline() const override { return process.server->next_deadline(); }
+    [[nodiscard]] std::string owner_of(OpId operation) const override {
+        broker::PartitionId const partition = broker::partition_of(operation);
+        return partition == broker::server::whole_directory ? "" : topics->label(partition) + " ";
+    }
     /// The broker on its present disk.
     [[nodiscard]] broker::Member member() const { return {broker::BrokerId{number}, disk_uuid}; }
     /// Whether a member with this host's id names its present disk.

@@ -69,7 +69,8 @@ public:
     template <class... Arguments>
     void report(RuleId id, std::uint32_t node, fmt::format_string<const Arguments&...> predicate,
                 const Arguments&... arguments) {
-        report_formatted(violations_, id.id, node, predicate, fmt::make_format_args(arguments...));
+        report_formatted(violations_, id.id, id.where, node, predicate,
+                         fmt::make_format_args(arguments...));
     }
 
     // The state of the cluster ----------------------------------------------------------------

@@ -52,12 +52,13 @@ private:
 
     /// Formats the text only at the deadline, since check() reports nothing before it.
     template <class... Arguments>
-    [[nodiscard]] Unmet unmet(const char* id, std::optional<PartitionId> partition,
+    [[nodiscard]] Unmet unmet(RuleId id, std::optional<PartitionId> partition,
                               fmt::format_string<const Arguments&...> text,
                               const Arguments&... arguments) const {
-        return Stuck{.id = id,
+        return Stuck{.id = std::string{id.id},
                      .text = is_late() ? fmt::format(text, arguments...) : std::string{},
-                     .partition = partition};
+                     .partition = partition,
+                     .where = id.where};
     }
     /// The first unmet condition of a partition to which the rules apply.
     [[nodiscard]] Unmet of_any_partition(Unmet (Settlement::*condition)(PartitionId));

@@ -31,6 +31,8 @@ namespace {
 
 namespace files = std::filesystem;
 
+constexpr const char* debug_program = "sim/brokersim-debug";
+
 bool is_current(const std::string& name) {
     return !current_mutant(name).empty();
 }
@@ -138,19 +140,21 @@ struct BuildCommands {
     std::string link;
 };
 
-BuildCommands commands_for(const std::string& target) {
+BuildCommands commands_for(const std::string& target, const std::string& program) {
     BuildCommands commands;
-    std::istringstream lines{run_ninja({"-t", "commands", "sim/brokersim"}).output};
+    std::istringstream lines{run_ninja({"-t", "commands", program}).output};
     for (std::string line; std::getline(lines, line);) {
         std::string const source = word_after(line, "-c");
         std::string unit = source.contains("/Unity/") ? read_bytes(source).value_or("")
                                                       : fmt::format("#include \"{}\"\n", source);
-        if (unit.contains("/" + target + "\"")) {
+        // The program for a debugger has each source twice, and uses that of a debuggable_ target.
+        if (unit.contains("/" + target + "\"") &&
+            !commands.compile_target.contains("/debuggable_")) {
             commands.compile_target = line;
             commands.unit = std::move(unit);
         } else if (source.ends_with("/sim/command/planted.cpp")) {
             commands.compile_name = line;
-        } else if (word_after(line, "-o") == "sim/brokersim") {
+        } else if (word_after(line, "-o") == program) {
             commands.link = line;
         }
     }
@@ -239,16 +243,16 @@ std::string search_executable() {
     return path;
 }
 
-std::string mutant_for_debugger(const std::string& name) {
-    build_mutants({name});
-    return can_build_mutants() && is_current(name) && build_target("debug-" + name).empty()
-               ? (build_folder() / "sim/mutants" / ("debug-" + name)).string()
-               : current_mutant(name);
+std::string program_for_debugger() {
+    if (std::string const error = build_target("brokersim-debug"); !error.empty()) {
+        fail_with(ExitCode::unsupported, "the broker cannot be built for a debugger: {}", error);
+    }
+    return can_build_mutants() ? (build_folder() / debug_program).string() : own_executable();
 }
 
 // The patched copy is compiled as the original was, and linked before the same archives, as
 // faults/mutants/CMakeLists.txt does for the catalogue.
-std::string build_patched(const PatchFile& patch) {
+std::string build_patched(const PatchFile& patch, BuiltFor purpose) {
     if (!can_build_mutants() || shared_files().empty()) {
         fail_with(ExitCode::unsupported,
                   "this program is not in a build folder, so it cannot build a patch");
@@ -258,19 +262,34 @@ std::string build_patched(const PatchFile& patch) {
     }
     BuildLock const lock{build_folder()};
     // The archives must be built from the same sources as the patched copy.
-    if (Captured const current = run_ninja({"sim/brokersim"}); current.code != 0) {
+    bool const debugs = purpose == BuiltFor::debugger;
+    std::string const unpatched = debugs ? debug_program : "sim/brokersim";
+    if (Captured const current = run_ninja({unpatched}); current.code != 0) {
         fail_with(ExitCode::unsupported, "the build fails:\n{}", current.output);
     }
-    files::path const folder = build_folder() / "sim/patched" / patch.name;
+    files::path const folder =
+        build_folder() / (debugs ? "sim/patched-debug" : "sim/patched") / patch.name;
+    std::string const program = "brokersim-" + patch.name;
+    files::path const copy = folder / (patch.name + ".patch");  // written last
+    if (read_bytes(copy) == patch.diff && has_own_source(folder / program)) {
+        return folder / program;
+    }
+    files::remove(copy);
     files::create_directories(folder);
     std::string const original = shared_files() + "/" + patch.target;
     Captured const patched = run_captured({"patch", "--fuzz=0", "--silent", "--output=-", original},
                                           {.with_errors = false, .input = patch.diff});
-    BuildCommands commands = commands_for(patch.target);
+    BuildCommands commands = commands_for(patch.target, unpatched);
     std::size_t const end = commands.unit.find("/" + patch.target + "\"") + patch.target.size() + 2;
     std::size_t const begin = commands.unit.rfind("#include", end);
+    // Reports name the source of the project, and a debugger lists the patched text.
+    std::string const listed =
+        debugs ? (folder / files::path{original}.filename()).string() : original;
+    if (debugs) {
+        require_written(write_file(listed, patched.output), listed);
+    }
     commands.unit.replace(begin, end - begin,
-                          fmt::format("#line 1 \"{}\"\n{}", original, patched.output));
+                          fmt::format("#line 1 \"{}\"\n{}", listed, patched.output));
     std::string const source = folder / "unit.cpp";
     require_written(write_file(source, commands.unit), source);
 
@@ -278,10 +297,12 @@ std::string build_patched(const PatchFile& patch) {
     auto const word = [&](const std::string& name) {
         return shell_quoted((folder / name).string());
     };
-    std::string const program = "brokersim-" + patch.name;
     std::string const name_object = word_after(commands.compile_name, "-o");
     std::string link = with_option(commands.link, "-o", word(program));
     link.replace(link.find(name_object), name_object.size(), word("name.o") + " " + word("unit.o"));
+    if (std::string const replaced = " " + word_after(commands.compile_target, "-o"); debugs) {
+        link.erase(link.find(replaced), replaced.size());  // an object, and no member of an archive
+    }
     Captured const built = run_captured(
         {"sh", "-c",
          fmt::format(
@@ -296,6 +317,7 @@ std::string build_patched(const PatchFile& patch) {
     if (!has_own_source(folder / program)) {
         fail_with(ExitCode::unsupported, "the sources have changed since brokersim was built");
     }
+    require_written(write_file(copy, patch.diff), copy);
     return folder / program;
 }
 

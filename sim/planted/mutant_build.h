@@ -23,14 +23,16 @@ bool can_build_mutants();
 /// a build folder.
 void build_mutants(std::vector<std::string> names);
 
-/// Builds the planted bug with the source lines that a debugger needs, if this is a checkout.
-/// Returns the path of that program, or else current_mutant().
-std::string mutant_for_debugger(const std::string& name);
+/// Builds brokersim with a broker that is not optimised and has its variables, and returns its
+/// path. Outside a build folder, returns this program.
+std::string program_for_debugger();
 
-/// Builds brokersim with a patch from outside the catalogue, within the build folder, and returns
+enum class BuiltFor : std::uint8_t { runs, debugger };
+
+/// Builds brokersim with a patch, within the build folder, and returns
 /// its path. Fails with `scenario` if the patch does not apply or compile, and else with
 /// `unsupported`.
-std::string build_patched(const PatchFile& patch);
+std::string build_patched(const PatchFile& patch, BuiltFor purpose = BuiltFor::runs);
 
 /// Builds a target of ninja, if this is a build folder. Returns why that failed, or "".
 std::string build_target(const std::string& target);

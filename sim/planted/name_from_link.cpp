@@ -1,5 +1,5 @@
 // Selects one of the bugs of a program by the symbolic link that started it: brokersim-NAME,
-// run-NAME, debug-NAME or brokerd-NAME.
+// run-NAME or brokerd-NAME.
 #include "sim/planted/planted_name.h"
 #include "sim/process/exit_code.h"
 #include "sim/process/own_executable.h"

@@ -24,8 +24,9 @@ namespace brokersim {
 
 /// A rule, and the way in which it can break: "R9.vote". An id without a row does not compile.
 struct RuleId {
-    consteval RuleId(const char* text)  // NOLINT(google-explicit-constructor)
-        : id{text} {
+    // NOLINTNEXTLINE(google-explicit-constructor)
+    consteval RuleId(const char* text, std::source_location at = std::source_location::current())
+        : id{text}, where{at} {
         std::uint8_t row = 0;
         while (rule_names.at(row) != id.substr(0, id.find('.'))) {
             ++row;
@@ -34,6 +35,7 @@ struct RuleId {
     }
 
     std::string_view id;
+    std::source_location where;
     Rule rule{};
 };
 
@@ -49,7 +51,8 @@ struct Culprit {
 };
 
 /// Reports a violation, whose text is the culprit's name followed by `predicate`.
-[[gnu::cold]] void report_formatted(Violations& violations, std::string_view id, Culprit culprit,
+[[gnu::cold]] void report_formatted(Violations& violations, std::string_view id,
+                                    std::source_location where, Culprit culprit,
                                     fmt::string_view predicate, fmt::format_args arguments);
 
 /// Counts a check of the rule, and reports a violation unless `holds`. The arguments of the text
@@ -63,7 +66,7 @@ template <class... Arguments>
     if (!holds) [[unlikely]] {
         // The copies keep the addresses of the arguments out of the hot path.
         [&](auto... copies) {
-            report_formatted(violations, id.id, culprit, predicate,
+            report_formatted(violations, id.id, id.where, culprit, predicate,
                              fmt::make_format_args(copies...));
         }(arguments...);
     }

@@ -44,12 +44,13 @@ Violation* Violations::note(std::string_view id, const std::string& place, std::
     return &added;
 }
 
-void report_formatted(Violations& violations, std::string_view id, Culprit culprit,
-                      fmt::string_view predicate, fmt::format_args arguments) {
-    violations.about(culprit.partition, culprit.index).add(id, culprit.node, [&] {
+void report_formatted(Violations& violations, std::string_view id, std::source_location where,
+                      Culprit culprit, fmt::string_view predicate, fmt::format_args arguments) {
+    auto const text = [&] {
         return (culprit.node == 0 ? "" : fmt::format("n{} ", culprit.node)) +
                fmt::vformat(predicate, arguments);
-    });
+    };
+    violations.about(culprit.partition, culprit.index).add(id, culprit.node, text, where);
 }
 
 }  // namespace brokersim

@@ -16,6 +16,7 @@
 #include <cstdint>
 #include <functional>
 #include <optional>
+#include <source_location>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -38,6 +39,7 @@ struct Violation {
     std::uint32_t partition = 0;
     std::uint64_t index = 0;
     reports::Exhibit exhibit = {};
+    std::source_location where = {};  // of the rule; of a failed CHECK, `text` has it
 };
 
 /// Why the cluster did not settle in time.
@@ -48,6 +50,7 @@ struct Stuck {
     broker::Time at;
     std::optional<broker::PartitionId> partition = {};  // if the failure concerns only one
     reports::Exhibit exhibit = {};
+    std::source_location where = std::source_location::current();  // of the rule
 };
 
 /// Collects violations in the order in which they fired.
@@ -83,9 +86,12 @@ public:
     /// id: "R16", or with a detail "R9.vote". Text: std::string(); called only the first time, so
     /// that a rule that holds costs nothing. Cold, so that the compiler keeps it out of the rules.
     template <class Text>
-    [[gnu::cold, gnu::noinline]] void add(std::string_view id, std::uint32_t node, Text text) {
+    [[gnu::cold, gnu::noinline]] void add(
+        std::string_view id, std::uint32_t node, Text text,
+        std::source_location where = std::source_location::current()) {
         if (Violation* const first = note(id, {}, node)) {
             first->text = text();
+            first->where = where;
         }
     }
     /// A CHECK of that place failed; the same place counts once.

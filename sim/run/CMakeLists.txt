@@ -1,7 +1,7 @@
 brokersim_library(brokersim_play brokersim::play NOT_IN_RUNS
     SOURCES diagnose.cpp log_recorder.cpp play.cpp run.cpp scripted_plan.cpp
             story_messages.cpp verdict.cpp
-    LINK brokersim::clients brokersim::outcome)
+    LINK brokersim::clients brokersim::outcome brokersim::results)
 brokersim_library(brokersim_shrink brokersim::shrink NOT_IN_RUNS
     SOURCES candidate.cpp futures.cpp shrink.cpp
     LINK brokersim::play brokersim::scenario_tools)

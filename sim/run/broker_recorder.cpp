@@ -43,6 +43,8 @@ public:
 
     /// Adds the ops that were recorded since the last call, which belong to this event.
     void catch_up(std::uint64_t event);
+    /// The run ends its members from now on. The history has that as crashes, and no story does.
+    void end() { is_over_ = true; }
 
 private:
     struct Client {
@@ -63,6 +65,7 @@ private:
     std::map<reports::ProcessId, Client> clients_;
     std::map<reports::KeyId, std::uint32_t> partitions_;
     std::uint32_t next_op_ = 0;
+    bool is_over_ = false;
 };
 
 void GroupStory::catch_up(std::uint64_t event) {
@@ -72,6 +75,9 @@ void GroupStory::catch_up(std::uint64_t event) {
         if (is_poll ? op.type != OpType::ok || !clients_.contains(op.process)
                     : !reports::is_group_kind(op.kind) ||
                           history_.membership_of(op).group == History::none) {
+            continue;
+        }
+        if (is_over_ && op.kind == OpKind::leave) {
             continue;
         }
         History::Membership const stated =
@@ -225,6 +231,9 @@ public:
     }
 
     void on_phase(std::string_view name) override {
+        if (groups_ && (name == "drain" || name == "done")) {
+            groups_->end();
+        }
         add_group_steps();
         LogRecorder::on_phase(name);
         if (name == "done") {  // free the memory for the judge, which runs next
@@ -240,7 +249,6 @@ public:
                                         Change::lost_power, Change::stopped,      Change::broke};
         Change const what = changes.at(static_cast<std::size_t>(change));
         if (reports::ends_life(what)) {
-            of.probes = {};
             std::ranges::for_each(of.replicas, [this](RecordedReplica& one) { on_gone(one); });
         }
         add({.change = what, .node = node, .incarnation = incarnation});
@@ -267,23 +275,6 @@ public:
             }
         }
         received_[node].clear();
-        if (detail_ == LogDetail::messages || state.probes() == of.probes) {
-            return;
-        }
-        std::vector<std::uint32_t> reached;
-        for (std::uint32_t i = 0; i < broker::probe_count; ++i) {
-            if (auto const probe = static_cast<broker::Probe>(i);
-                state.probes().count(probe) > of.probes.count(probe)) {
-                reached.push_back(i);
-                ++tables.probe_steps[i];
-            }
-        }
-        of.probes = state.probes();
-        auto const [set, is_new] = probe_sets_.try_emplace(reached, probe_sets_.size());
-        if (is_new) {
-            tables.probe_sets.push_back(std::move(reached));
-        }
-        add({.change = Change::probes, .node = node, .item = set->second});
     }
 
     void on_disk(std::uint32_t node, std::uint32_t /*incarnation*/) override {
@@ -337,7 +328,6 @@ public:
 private:
     struct RecordedNode {
         std::uint32_t incarnation = 0;
-        broker::Probes probes;                  // the counts after its last step
         std::vector<RecordedReplica> replicas;  // by partition
     };
 
@@ -482,8 +472,7 @@ private:
     std::shared_ptr<SpillFile> file_;
     const DiskTruth* truth_ = nullptr;
     std::optional<GroupStory> groups_;
-    std::vector<RecordedNode> nodes_;                                 // by node - 1
-    std::map<std::vector<std::uint32_t>, std::uint32_t> probe_sets_;  // their places in `tables`
+    std::vector<RecordedNode> nodes_;  // by node - 1
     std::map<std::pair<std::uint32_t, std::uint32_t>, std::uint32_t> datagrams_sent_;  // by link
     /// By link and number on it: the position of a flight that has not arrived.
     std::map<std::tuple<std::uint32_t, std::uint32_t, std::uint32_t>, std::size_t> in_flight_;

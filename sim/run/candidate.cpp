@@ -2,6 +2,7 @@
 #include "sim/run/candidate.h"
 
 #include "broker_core/base/hash.h"
+#include "reports/results/groups.h"
 #include "scenarios/parser.h"
 #include "scenarios/src/format/run_config.h"
 #include "scenarios/writer.h"
@@ -43,13 +44,10 @@ bool has_failed(const RunResult& run) {
     return run.verdict == RunVerdict::fail && !run.ended_by_watch;
 }
 
-/// Computes the signature of a failed run. Without a `timeline`, it replays the run to get one.
-void add_signature(const Scenario& scenario, RunResult& failed,
+/// The group of a failed run's signature. Without a `timeline`, it replays the run to get one.
+std::string bug_of(const Scenario& scenario, RunResult& failed,
                    std::optional<reports::Timeline> timeline = {}) {
-    if (!timeline) {
-        timeline = observe(scenario, {}, failed);
-    }
-    find_signature(scenario, {}, *timeline, failed);
+    return group_of_failure(scenario, timeline ? *timeline : observe(scenario, {}, failed), failed);
 }
 
 std::vector<std::uint64_t> seeds_after(std::uint64_t from, std::uint64_t count) {
@@ -62,9 +60,9 @@ std::vector<std::uint64_t> seeds_after(std::uint64_t from, std::uint64_t count) 
 
 }  // namespace
 
-Candidates::Candidates(std::uint64_t seed, std::string signature, const ShrinkOptions& options,
+Candidates::Candidates(std::uint64_t seed, std::string bug, const ShrinkOptions& options,
                        ShrinkResult& result)
-    : seed_{seed}, signature_{std::move(signature)}, options_{options}, result_{result} {}
+    : seed_{seed}, bug_{std::move(bug)}, options_{options}, result_{result} {}
 
 bool Candidates::stopped() {
     stopped_ = stopped_ || (options_.stop && options_.stop());
@@ -101,8 +99,22 @@ bool Candidates::attempt_same_seed(const Scenario& candidate, Grow grow) {
 bool Candidates::attempt(const Scenario& candidate, Grow grow) {
     // Tries the current seed first and alone: it reproduces the failure most often, so the other
     // seeds are rarely needed.
-    constexpr std::uint64_t others = 6;
-    return attempt_batches(candidate, {Seeds{seed_}, seeds_after(seed_, others)}, grow);
+    return attempt_batches(candidate, {Seeds{seed_}, seeds_after(seed_, other_seeds_)}, grow);
+}
+
+ShrinkResult::Rate Candidates::become_thorough() {
+    constexpr std::uint64_t events_for_each = 120'000;
+    constexpr std::uint64_t seeds_max = 60;
+    other_seeds_ = std::clamp(events_for_each / run_.events, usual_seeds, seeds_max);
+    ShrinkResult::Rate rate;
+    for (std::uint64_t const seed : seeds_after(seed_, other_seeds_)) {
+        if (RunResult run; !stopped()) {
+            rate.failed += match(best(), seed, Grow::yes, run) == Match::same ? 1U : 0U;
+            ++rate.seeds;
+        }
+    }
+    result_.tries += rate.seeds;
+    return rate;
 }
 
 ShrinkSize Candidates::longest() const {
@@ -146,9 +158,8 @@ Candidates::Match Candidates::match(const Scenario& scenario, std::uint64_t seed
     if (may_lack_time && !run_.violated.empty() && run.violated.front() != run_.violated.front()) {
         return Match::none;
     }
-    add_signature(scenario, run, std::move(timeline));
-    if (run.signature != signature_) {
-        return may_lack_time || result_.others.contains(run.signature) ? Match::none : Match::other;
+    if (std::string const bug = bug_of(scenario, run, std::move(timeline)); bug != bug_) {
+        return may_lack_time || result_.others.contains(bug) ? Match::none : Match::other;
     }
     bool const is_explained =
         !options_.mechanism || run.symptoms.front().mechanisms.contains(*options_.mechanism);
@@ -226,13 +237,11 @@ bool Candidates::attempt_seeds(Scenario& scenario, const Seeds& seeds, Grow grow
             keep(std::move(scenario), std::move(run));
             return true;
         }
-        if (!ran_here) {
-            add_signature(scenario, run);
-        }
-        if (!run_.violated.empty() && run.violated.front() != run_.violated.front()) {
+        if (!run_.violated.empty() &&
+            !reports::may_share_group(run.violated.front(), run_.violated.front())) {
             other_rules_.insert(run.violated.front());
         }
-        result_.others.emplace(run.signature, std::pair{scenario, seed});
+        result_.others.emplace(bug_of(scenario, run), std::pair{scenario, seed});
     }
     return false;
 }

@@ -1,5 +1,5 @@
-// Candidates: runs smaller scenarios for the shrinker, and keeps those that fail with the same
-// signature.
+// Candidates: runs smaller scenarios for the shrinker, and keeps those that fail because of the
+// same bug.
 #pragma once
 
 #include "sim/run.h"
@@ -20,7 +20,8 @@ using RuleSet = std::set<std::string, std::less<>>;
 /// Keeps the scenario and size of the best candidate so far in the caller's ShrinkResult.
 class Candidates {
 public:
-    Candidates(std::uint64_t seed, std::string signature, const ShrinkOptions& options,
+    /// bug: the group of the original's signature.
+    Candidates(std::uint64_t seed, std::string bug, const ShrinkOptions& options,
                ShrinkResult& result);
 
     /// Whether a candidate may take more events than the best one so far, up to the original's.
@@ -29,6 +30,9 @@ public:
     /// random values, so a few other seeds are tried too; later candidates use the seed that
     /// failed.
     bool attempt(const Scenario& candidate, Grow grow = Grow::no);
+    /// From now on attempt() tries as many seeds as the size of the best candidate allows. Returns
+    /// how many of those fail with that candidate.
+    ShrinkResult::Rate become_thorough();
     /// Like attempt(), but tries only the seed of the best candidate.
     bool attempt_same_seed(const Scenario& candidate, Grow grow = Grow::yes);
     /// Like attempt_same_seed(), but also runs after a stop request. For final edits to the result.
@@ -40,9 +44,10 @@ public:
     [[nodiscard]] bool stopped();
 
 private:
+    static constexpr std::uint64_t usual_seeds = 6;
     using Seeds = std::vector<std::uint64_t>;
     /// How the run of a candidate compares with the original failure.
-    enum class Match : std::uint8_t { none, same, other };  // other: fails with a new signature
+    enum class Match : std::uint8_t { none, same, other };  // other: it shows a new bug
 
     /// The candidate after writing and parsing it. Empty if it is invalid, for example because it
     /// refers to a removed part.
@@ -70,7 +75,8 @@ private:
     [[nodiscard]] static ShrinkSize size_of(const Scenario& scenario, const RunResult& run);
 
     std::uint64_t seed_;
-    std::string signature_;
+    std::string bug_;
+    std::uint64_t other_seeds_ = usual_seeds;  // that attempt() tries
     const ShrinkOptions& options_;
     ShrinkResult& result_;
     RunResult run_;

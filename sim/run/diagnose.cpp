@@ -4,6 +4,7 @@
 #include "faults/mutant_table.h"
 #include "reports/check.h"
 #include "reports/diagnosis/explain.h"
+#include "reports/results/groups.h"
 #include "sim/run/ddmin.h"
 #include "sim/run/linked_broker.h"
 #include "sim/run/play.h"
@@ -38,12 +39,33 @@ reports::Failure failure_of(const Scenario& scenario, const RunResult& result) {
         failure.stuck_phase = "settle";
         failure.text = result.stuck->text;
         failure.exhibit = result.stuck->exhibit;
+        failure.partition = result.stuck->partition.value_or(broker::PartitionId{}).value();
         failure.stuck_event = result.stuck->event;
         failure.stuck_ns = result.stuck->at.nanoseconds();
     } else if (failure.violated == "L5") {
         failure.stuck_phase = "events";
     }
     return failure;
+}
+
+std::source_location source_of_rule(const RunResult& result) {
+    const std::string& rule = result.violated.front();
+    if (!result.violations.empty() && result.violations.front().id == rule) {
+        return result.violations.front().where;
+    }
+    if (result.stuck && result.stuck->id == rule) {
+        return result.stuck->where;
+    }
+    auto const code = std::ranges::find(reports::anomaly_codes, rule, reports::code_name);
+    return code == std::ranges::end(reports::anomaly_codes)
+               ? std::source_location{}
+               : result.judgement.sources.at(std::to_underlying(*code));
+}
+
+/// nullptr unless the options have the record of this very run.
+const Recalled* recalled_of(const RunOptions& options, const RunResult& result) {
+    const std::optional<Recalled>& recalled = options.recalled;
+    return recalled && recalled->trace_hash == result.trace_hash ? &*recalled : nullptr;
 }
 
 /// Returns options that repeat a run with the given fault plan.
@@ -223,17 +245,25 @@ reports::NeededFaults needed_faults(const Scenario& scenario, const RunOptions& 
     std::erase_if(struck, [&](const reports::Fault& fault) {
         return !fault.effective || fault.event > failed.diagnosis.event;
     });
-    std::vector<Element> plan = failed.plan;
-    std::erase_if(plan, [&](const Element& element) {
-        return !std::ranges::contains(struck, element.id, &reports::Fault::id);
-    });
-    if (plan.size() < failed.plan.size() && !holds(plan)) {
-        plan = failed.plan;
+    reports::NeededFaults needed;
+    if (const Recalled* const known = recalled_of(options, failed);
+        known != nullptr && known->needed) {
+        needed = *known->needed;
+    } else {
+        std::vector<Element> plan = failed.plan;
+        std::erase_if(plan, [&](const Element& element) {
+            return !std::ranges::contains(struck, element.id, &reports::Fault::id);
+        });
+        if (plan.size() < failed.plan.size() && !holds(plan)) {
+            plan = failed.plan;
+        }
+        std::ranges::transform(ddmin(std::move(plan), is_spent, holds),
+                               std::back_inserter(needed.ids), &Element::id);
+        needed.is_minimal = !is_spent();
     }
-    plan = ddmin(std::move(plan), is_spent, holds);
-    reports::NeededFaults needed{.planned = failed.plan.size(), .is_minimal = !is_spent()};
+    needed.planned = failed.plan.size();
     for (const reports::Fault& fault : struck) {
-        if (std::ranges::contains(plan, fault.id, &Element::id)) {
+        if (std::ranges::contains(needed.ids, fault.id)) {
             needed.sentences.push_back(fmt::format(
                 "{}{}{} at {}{} ({})", fault.kind, fault.target.empty() ? "" : " on ", fault.target,
                 reports::seconds_text(fault.time_ns),
@@ -247,13 +277,6 @@ reports::NeededFaults needed_faults(const Scenario& scenario, const RunOptions& 
 
 }  // namespace
 
-void add_needed_faults(const Scenario& scenario, const RunOptions& options, RunResult& result) {
-    if (result.verdict == RunVerdict::fail && !result.ended_by_watch && has_stalled(result)) {
-        result.diagnosis.needed =
-            needed_faults(scenario, options, observe(scenario, options, result), result);
-    }
-}
-
 RunResult play_observed(const Scenario& scenario, std::uint64_t seed, const RunOptions& options,
                         LogDetail detail, reports::Timeline& timeline) {
     std::unique_ptr<LogRecorder> const log = recorder_for(scenario, options, detail);
@@ -265,13 +288,19 @@ RunResult play_observed(const Scenario& scenario, std::uint64_t seed, const RunO
 reports::Timeline observe(const Scenario& scenario, const RunOptions& options, RunResult& result) {
     RunOptions again = like(options, result.plan);
     again.judge = false;  // `result` already holds the judge's verdict
-    std::unique_ptr<LogRecorder> const log = recorder_for(scenario, again, LogDetail::probes);
+    std::unique_ptr<LogRecorder> const log = recorder_for(scenario, again, LogDetail::messages);
     play(scenario, result.seed, again, log.get());
     return timeline_of(scenario, result, *log, options.excerpt.value_or(ExcerptOptions{}));
 }
 
-void find_signature(const Scenario& scenario, const RunOptions& options,
-                    const reports::Timeline& timeline, RunResult& result) {
+std::string group_of_failure(const Scenario& scenario, const reports::Timeline& timeline,
+                             const RunResult& result) {
+    return reports::group_of(
+        reports::diagnose(timeline, failure_of(scenario, result), result.judgement).signature);
+}
+
+void diagnose(const Scenario& scenario, const RunOptions& options, reports::Timeline& timeline,
+              RunResult& result) {
     reports::Failure const failure = failure_of(scenario, result);
     result.diagnosis = reports::diagnose(timeline, failure, result.judgement);
     if (!result.diagnosis.fault.empty()) {
@@ -280,16 +309,15 @@ void find_signature(const Scenario& scenario, const RunOptions& options,
         std::erase_if(rest, [&](const Element& element) {
             return named != result.plan.end() && element.kind == named->kind;
         });
-        if (std::uint64_t events = 0; fails_alike(scenario, options, result, rest, events)) {
+        const Recalled* const known = recalled_of(options, result);
+        if (std::uint64_t events = 0; known != nullptr
+                                          ? known->signature != result.diagnosis.signature
+                                          : fails_alike(scenario, options, result, rest, events)) {
             reports::attribute(result.diagnosis, failure, nullptr);
         }
     }
     result.signature = result.diagnosis.signature;
-}
-
-void diagnose(const Scenario& scenario, const RunOptions& options, reports::Timeline& timeline,
-              RunResult& result) {
-    find_signature(scenario, options, timeline, result);
+    result.diagnosis.rule_source = source_text(source_of_rule(result));
     if (!result.symptoms.empty() && !result.symptoms.front().mechanisms.empty()) {
         Mechanism const mechanism = result.symptoms.front().mechanisms.first();
         result.diagnosis.mechanism = fmt::format("{}: {}", name_of(mechanism), words_of(mechanism));

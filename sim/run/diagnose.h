@@ -14,14 +14,13 @@ RunResult play_observed(const Scenario& scenario, std::uint64_t seed, const RunO
 /// the event of each violation that has only a time.
 reports::Timeline observe(const Scenario& scenario, const RunOptions& options, RunResult& result);
 
-/// Sets the signature of the result. It names the kind of fault that the failure needs. That is
-/// tested by playing the run without this kind, because one fault can often replace another.
-void find_signature(const Scenario& scenario, const RunOptions& options,
-                    const reports::Timeline& timeline, RunResult& result);
-/// Sets the signature, and the diagnosis that explains it to people.
+/// The group of its signature (reports::group_of), which takes no further run.
+std::string group_of_failure(const Scenario& scenario, const reports::Timeline& timeline,
+                             const RunResult& result);
+/// Sets the signature, and the diagnosis that explains it to people. The signature names the kind
+/// of fault that the failure needs. That is tested by playing the run without this kind, because
+/// one fault can often replace another.
 void diagnose(const Scenario& scenario, const RunOptions& options, reports::Timeline& timeline,
               RunResult& result);
-/// Does for a diagnosed run what RunOptions::find_needed_faults would have done.
-void add_needed_faults(const Scenario& scenario, const RunOptions& options, RunResult& result);
 
 }  // namespace brokersim

@@ -20,7 +20,7 @@ using reports::Moment;
 std::size_t LogRecorder::add(Moment moment) {
     moment.event = event_;
     moment.time_ns = time_ns_;
-    idle_moments_ += moment.is_heartbeat() || moment.change == Change::probes ? 1U : 0U;
+    idle_moments_ += moment.is_heartbeat() ? 1U : 0U;
     moments.push_back(moment);
     return moments.size() - 1;
 }
@@ -63,26 +63,31 @@ void LogRecorder::on_phase(std::string_view name) {
 }
 
 void LogRecorder::on_fault(std::uint32_t number, const ElementState& element, bool begins) {
-    if (faults_.contains(number) == begins) {
-        return;  // it is recorded as active already, or never was
+    if (!begins || faults_.contains(number)) {
+        return;  // its last stage may end later than its time
     }
-    if (begins) {
-        faults_[number] = static_cast<std::uint32_t>(tables.faults.size());
-        reports::Fault& added = tables.faults.emplace_back();
-        added.id = element.element.id;
-        added.kind = fault_text(element.element);
-        added.meaning = element.element.kind->text;
-        added.group = element.element.kind->group;
-        for (std::uint32_t const host : element.hosts) {
-            added.nodes.push_back(host + 1);
-        }
-        added.event = event_;
-        added.time_ns = time_ns_;
-    } else {
-        on_fault_over(number);
+    faults_[number] = static_cast<std::uint32_t>(tables.faults.size());
+    reports::Fault& added = tables.faults.emplace_back();
+    added.id = element.element.id;
+    added.kind = fault_text(element.element);
+    added.meaning = element.element.kind->text;
+    added.group = element.element.kind->group;
+    for (std::uint32_t const host : element.hosts) {
+        added.nodes.push_back(host + 1);
     }
-    add({.change = begins ? Change::fault_began : Change::fault_ended,
-         .node = element.hosts.empty() ? 0 : element.hosts.front() + 1,
+    added.event = event_;
+    added.time_ns = time_ns_;
+    add({.change = Change::fault_began,
+         .node = added.nodes.empty() ? 0 : added.nodes.front(),
+         .item = faults_[number]});
+}
+
+void LogRecorder::on_fault_over(std::uint32_t number) {
+    reports::Fault& over = fault(number);
+    over.end_ns = time_ns_;
+    over.end_event = event_;
+    add({.change = Change::fault_ended,
+         .node = over.nodes.empty() ? 0 : over.nodes.front(),
          .item = faults_[number]});
 }
 
@@ -245,16 +250,15 @@ reports::Timeline LogRecorder::timeline(std::optional<reports::Timeline::Excerpt
         kept[at->second] = moment;
     };
     moments.for_each([&](const Moment& moment) {
-        bool const is_cut =
-            !excerpt->is_quiet || moment.is_heartbeat() || moment.change == Change::probes;
+        bool const is_cut = !excerpt->is_quiet || moment.is_heartbeat();
         if (is_cut && reports::is_station(moment.change)) {
             for (std::uint32_t const message : moment.messages()) {
                 if (is_traced[message]) {
                     kept.push_back(moment.of(message));
                 }
             }
-        } else if (is_cut && (moment.change == Change::commit_moved ||
-                              moment.change == Change::stored || moment.change == Change::probes)) {
+        } else if (is_cut &&
+                   (moment.change == Change::commit_moved || moment.change == Change::stored)) {
             sample(moment);
         } else if (!is_cut || moment.change != Change::flight || excerpt->has(moment.event)) {
             kept.push_back(moment);

@@ -22,7 +22,6 @@ namespace brokersim {
 /// How much of a run is recorded. Each level includes the levels before it.
 enum class LogDetail : std::uint8_t {
     messages,  // changes of state and the stations of messages, which decide the signature
-    probes,    // the probes that each step hit, for the circumstances of a failure
     all,       // the network and the disks, for pictures
 };
 
@@ -35,7 +34,7 @@ public:
     reports::Timeline tables;  // the timeline without its moments
     SpillingList<reports::Moment> moments;
 
-    /// The number of moments without heartbeats and probes, which even an idle cluster produces.
+    /// The number of moments without heartbeats, which even an idle cluster produces.
     [[nodiscard]] std::size_t busy_moments() const { return moments.size() - idle_moments_; }
     /// The whole log, or an excerpt of it with the stations of `messages`.
     [[nodiscard]] reports::Timeline timeline(std::optional<reports::Timeline::Excerpt> excerpt = {},
@@ -44,13 +43,14 @@ public:
     void on_event(std::uint64_t number, Time time, const Work& work) override;
     void on_phase(std::string_view name) override;
     void on_fault(std::uint32_t number, const ElementState& element, bool begins) override;
-    void on_fault_over(std::uint32_t number) override { fault(number).end_ns = time_ns_; }
+    void on_fault_over(std::uint32_t number) override;
     void on_cut_off(std::uint32_t number, std::span<const std::uint32_t> nodes) override {
         fault(number).cut_off.assign(nodes.begin(), nodes.end());
     }
     void on_instant_fault(std::uint32_t number) override {
         fault(number).instant = true;
-        on_fault_over(number);
+        fault(number).end_ns = time_ns_;
+        fault(number).end_event = event_;
     }
 
     void begin_logs(std::uint32_t nodes, std::span<const std::string> labels,

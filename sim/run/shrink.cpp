@@ -3,6 +3,7 @@
 
 #include "faults/fault_type.h"
 #include "reports/diagnosis/diagnosis.h"
+#include "reports/results/groups.h"
 #include "scenarios/src/format/layout.h"
 #include "scenarios/src/format/run_config.h"
 #include "scenarios/src/load/settings.h"
@@ -145,10 +146,18 @@ std::optional<Scenario> ended_after(const Scenario& scenario, std::uint64_t seed
     return shorter;
 }
 
-/// Tries ended_after() with the first violation of the best candidate.
+/// Tries ended_after() with the first violation of the best candidate, or else with earlier and
+/// earlier times.
 void end_after_violation(Candidates& candidates) {
     if (candidates.run().violations.empty()) {
-        return;  // no invariant broke, and the judge needs the complete history
+        // No invariant broke, so the moment is unknown. This searches for it.
+        RunConfig const config = draw_run(candidates.best(), candidates.seed());
+        lowest(1, config.virtual_time.nanoseconds() / tenth, candidates, [&](std::int64_t tenths) {
+            auto const shorter = ended_after(candidates.best(), candidates.seed(),
+                                             Time{tenths * tenth - 1} + config.warm_up);
+            return shorter && candidates.attempt_same_seed(*shorter, Grow::yes);
+        });
+        return;
     }
     Time const violation = candidates.run().violations.front().time;
     if (auto const shorter = ended_after(candidates.best(), candidates.seed(), violation)) {
@@ -569,8 +578,18 @@ Scenario as_starting_point(const Scenario& scenario, const std::vector<Element>&
 
 /// Finds a first candidate that fails like the original. Runs of full length are the most expensive
 /// ones, so it begins with the reductions that nearly always succeed.
-bool start(Candidates& candidates, const Scenario& first, std::optional<Time> violated_at) {
+bool start(Candidates& candidates, const Scenario& first, const ShrinkOptions& options) {
+    const std::optional<Time>& violated_at = options.violated_at;
     Scenario const fixed = with_fixed_draws(first, candidates.seed());
+    if (options.sufficient) {
+        Scenario fewer = fixed;
+        std::erase_if(fewer.faults.script, [&](const ScriptElement& element) {
+            return !std::ranges::contains(*options.sufficient, element.id);
+        });
+        if (candidates.attempt_same_seed(fewer)) {
+            return true;
+        }
+    }
     std::optional<Scenario> const shorter =
         violated_at ? ended_after(fixed, candidates.seed(), *violated_at) : std::nullopt;
     if ((shorter && candidates.attempt_same_seed(*shorter)) ||
@@ -622,10 +641,11 @@ void finish(Candidates& candidates, const Scenario& original) {
 ShrinkResult shrink(const Scenario& scenario, const std::vector<Element>& plan, std::uint64_t seed,
                     const std::string& signature, const ShrinkOptions& options) {
     ShrinkResult result;
-    Candidates candidates{seed, signature, options, result};
-    Scenario first = as_starting_point(scenario, plan, seed, signature);
+    std::string const bug = reports::group_of(signature);
+    Candidates candidates{seed, bug, options, result};
+    Scenario first = as_starting_point(scenario, plan, seed, bug);
     first.path = options.path;
-    result.started = start(candidates, first, options.violated_at);
+    result.started = start(candidates, first, options);
     if (!result.started) {
         return result;
     }
@@ -651,11 +671,19 @@ ShrinkResult shrink(const Scenario& scenario, const std::vector<Element>& plan, 
         reduce_settings(candidates);
         is_stable = candidates.best().hash == before;
     }
-    round_values(candidates);
+    // A few seeds may all pass by chance, and so keep a fault or setting that is not needed.
+    for (is_stable = false; !is_stable && !candidates.stopped();) {
+        round_values(candidates);
+        std::uint64_t const before = candidates.best().hash;
+        result.rate = candidates.become_thorough();
+        reduce_plan(candidates);
+        reset_to_defaults(candidates);
+        is_stable = candidates.best().hash == before;
+    }
     result.finished = !candidates.stopped();
     finish(candidates, scenario);
-    if (result.finished && is_stable) {
-        result.scenario.why = why_of(reports::fully_shrunk, signature);
+    if (result.finished) {
+        result.scenario.why = why_of(reports::fully_shrunk, bug);
     }
     result.settings = unusual_settings(candidates.best());
     for (const Element& element : plan) {

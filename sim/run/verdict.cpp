@@ -359,7 +359,7 @@ void judge_run(const Scenario& scenario, const RunOptions& options, const Phased
         result.trust = reports::assess_trust(history, result.judgement);
     }
     if (options.full_report) {
-        result.send_rates = reports::send_rates(history);
+        result.send_rates = reports::send_rates(history, result.ack_gap.partition);
     }
     if (options.history_json != nullptr) {
         *options.history_json = reports::history_text_within(history, options.history_bytes_max);

@@ -119,12 +119,13 @@ std::string options_of_run(const SeedRequest& request) {
 
 std::string verdict_with_commands(const SeedRequest& request, const RunResult& run,
                                   const std::string& bundle) {
-    if (std::string const options = options_of_run(request); !options.empty()) {
+    if (std::string const options = options_of_run(request); !options.empty() && bundle.empty()) {
         return fmt::format("{}to reproduce it:\n    {} run {}{}\n", failure_text(run),
                            program_call(), typed_run(request.path, run.seed), options);
     }
-    return request.is_bundle ? closing_block(run, "", request.path)
-                             : closing_block(run, request.path, bundle);
+    return request.is_bundle
+               ? closing_block(run, "", request.path)
+               : closing_block(run, request.patch.empty() ? request.path : "", bundle);
 }
 
 }  // namespace
@@ -209,10 +210,15 @@ const Scenario& Worker::scenario_of(const SeedRequest& request) {
 std::string Worker::serve(const std::string& line) {
     SeedRequest const request = decode_request(line);
     const Scenario& scenario = scenario_of(request);
-    if (!request.bundles.empty() && options_of_run(request).empty()) {
+    if (!request.bundles.empty() && request.net == "both") {
         std::string const path = request.shown_path.empty() ? request.path : request.shown_path;
+        // No scenario can name a patch, so its bundle has the scenario without it.
+        Scenario const recorded = request.patch.empty() ? scenario : without_bug(scenario);
         auto [folder, run] = write_bundle(
-            request.bundles, {scenario, path, request.seed, nullptr, request.repro_only});
+            request.bundles,
+            {recorded, path, request.seed, nullptr, request.repro_only,
+             request.patch.empty() ? "" : read_patch(request.patch, Origin::outside).diff,
+             request.bug});
         run.wall_ns = request.wall_ns;
         SeedOutcome outcome = outcome_of(request, scenario, run, folder.value_or(""));
         outcome.bundle_error = folder.error_or("");

@@ -6,6 +6,7 @@
 #include "reports/results/results.h"
 #include "scenarios/src/format/properties.h"
 #include "scenarios/src/format/systems.h"
+#include "scenarios/writer.h"
 
 #include <algorithm>
 #include <set>
@@ -66,6 +67,13 @@ void expect_patch(Scenario& scenario, const std::string& bug) {
                        .max_ack_gap = scenario.expect.max_ack_gap};
     scenario.expect.in_seeds_at_least_ppb = 0;
     scenario.regressions.clear();
+}
+
+Scenario without_bug(Scenario scenario) {
+    scenario.plant.clear();
+    scenario.expect = {.holds = {"safety", "liveness"}, .max_ack_gap = scenario.expect.max_ack_gap};
+    scenario.hash = hash_scenario(scenario);
+    return scenario;
 }
 
 bool is_expected(const Scenario& scenario, const RunOptions& options, const RunResult& result) {

@@ -26,6 +26,8 @@ std::vector<std::uint64_t> seeds_of(const Scenario& scenario, std::optional<std:
 
 /// Makes the scenario expect that some seed finds `bug`, a patch from outside the catalogue.
 void expect_patch(Scenario& scenario, const std::string& bug);
+/// The scenario as a correct broker must pass it.
+Scenario without_bug(Scenario scenario);
 
 /// Whether a run ended as its scenario expects: every property held, the planted bug was found, or
 /// the run was void for the given reason.

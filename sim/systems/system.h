@@ -11,11 +11,13 @@
 
 #include <any>
 #include <chrono>
+#include <concepts>
 #include <cstdint>
 #include <expected>
 #include <functional>
 #include <map>
 #include <memory>
+#include <source_location>
 #include <stdexcept>
 #include <string>
 #include <string_view>
@@ -188,9 +190,15 @@ public:
     /// State for your own rules, which all processes of a run share. It begins empty.
     virtual std::any& shared() = 0;
     /// Counts one of Description::probes, for which faults may wait.
-    virtual void reached(std::string_view probe) = 0;
-    /// Adds a line to the event log of `replay`.
-    virtual void log(std::string_view line) = 0;
+    virtual void reached(std::string_view probe,
+                         std::source_location where = std::source_location::current()) = 0;
+    /// Adds a line to the event log of `replay`. `explain` looks for rare ones, by their source.
+    void log(std::string_view line, std::source_location where = std::source_location::current()) {
+        log(line, where.file_name(), where.line());
+    }
+    virtual void log(std::string_view line, std::string_view file, std::uint32_t number) = 0;
+    /// Whether anyone reads the log of this run. Let nothing but log() depend on it.
+    [[nodiscard]] virtual bool is_logged() const = 0;
 
 protected:
     virtual ~Machine() = default;
@@ -210,6 +218,19 @@ struct Record {
 /// Each answers one request, in any step. A client that gets no answer takes that for `unknown`.
 using AppendDone = std::function<void(std::expected<std::uint64_t, Failure> offset)>;
 using ReadDone = std::function<void(std::expected<std::vector<Record>, Failure> records)>;
+
+/// Takes what a process believes, value by value: add("peers.n2.match", 7).
+class StateView {
+public:
+    virtual void add(std::string_view name, std::string_view value) = 0;
+    void add(std::string_view name, std::integral auto value) {
+        add(name, std::same_as<decltype(value), bool> ? (value != 0 ? "true" : "false")
+                                                      : std::to_string(value));
+    }
+
+protected:
+    virtual ~StateView() = default;
+};
 
 /// Override append() and read(), or request() if the description sets speaks_kafka.
 class Process {
@@ -242,6 +263,10 @@ public:
     virtual bool transfer_leadership(NodeId /*to*/, LogId /*log*/) { return false; }
     /// An operator asks the leader to add, remove or promote one node. Returns whether it accepts.
     virtual bool change_members(const Members& /*members*/, LogId /*log*/) { return false; }
+
+    /// Shows what the facts do not, for `replay --state-at`, `explain` and the page of a run. It is
+    /// called after a step, or while one is blocked, and must not call the machine.
+    virtual void show_state(StateView& /*view*/) const {}
 
 private:
     static void lacks(const std::string& call) {

@@ -63,7 +63,9 @@ Cluster::Cluster(const Setting& setting, bool checks_invariants)
         host.disk_uuid = oracle_.topics.formed_with(broker::BrokerId{i + 1}).disk;
         oracle_.truth().identify(host.number, host.disk_uuid);
         host.network.disk = host.disk.get();
+        host.topics = &oracle_.topics;
     }
+    broker::probe_hits = oracle_.trace.has_sink() ? &probe_hits_ : nullptr;
 }
 
 std::optional<PartitionView> Cluster::partition_view(std::uint32_t partition) const {

@@ -3,6 +3,7 @@
 //   delivery.cpp    an event reaches a host, and becomes an event of its broker::Node
 //   steps.cpp       the node makes a step, and its effects leave
 //   processes.cpp   a process starts, stops or crashes
+//   showing.cpp     what the log and the state of a replay show
 //   cluster.cpp     what faults may ask about the hosts
 #pragma once
 
@@ -29,6 +30,7 @@ class Cluster final : public Machines {
 
 public:
     Cluster(const Setting& setting, bool checks_invariants);
+    ~Cluster() override { broker::probe_hits = nullptr; }
 
     Disks disks{oracle_, *this};
     TopicLives lives{oracle_, *this};
@@ -46,6 +48,12 @@ public:
     void step(Host& host, const broker::Event& event);
     /// The flags of the host's next process.
     [[nodiscard]] broker::server::ServerConfig flags_of(const Host& host) const;
+
+    /// Drops the probes that were reached since the last step, as by the brokers of a drill.
+    void forget_probes() { probe_hits_.clear(); }
+    [[nodiscard]] std::string client_name(std::uint32_t client) const override {
+        return clients.name_of(client);
+    }
 
     // ProcessControl
     bool start(std::uint32_t host) override;
@@ -163,6 +171,15 @@ private:
     /// reading from it.
     void schedule_unread(std::uint32_t connection) const;
 
+    // showing.cpp
+    void write_process(StateTree& out, std::uint32_t host, Extent extent) const override;
+    void write_disk(StateTree& out, std::uint32_t host) const override;
+    [[nodiscard]] std::string text_of(std::uint32_t from, ByteSpan datagram) const override;
+    [[nodiscard]] const std::string& label_of(PartitionId partition) const;
+    /// Adds the probes that the host has just reached to the trace.
+    void trace_probes(const Host& host);
+    void trace_fact(const Host& host, const broker::Fact& fact) const;
+
     // processes.cpp
     using BootFailure = Oracle::FailedStart;
 
@@ -195,6 +212,8 @@ private:
     /// no replica runs: a replica that fell behind may still use a configuration that was replaced.
     [[nodiscard]] const Configuration& newest_configuration(PartitionId partition) const;
 
+    std::vector<broker::ProbeHit> probe_hits_;  // empty unless the trace has a sink
+    mutable std::vector<std::string> labels_;   // of the partitions, once a state is written
     std::string start_failure_;
     std::vector<std::string> failed_starts_;
     std::vector<Recovery> recoveries_;

@@ -3,7 +3,6 @@
 #include "sim/clients/request_parts.h"
 #include "sim/observer.h"
 #include "sim/world/cluster.h"
-#include "sim/world/message_text.h"
 #include "sim/world/request_stream.h"
 
 #include <fmt/core.h>
@@ -142,7 +141,7 @@ void Cluster::on_datagram(const Work& work) {
         oracle_.trace.observer()->on_datagram_received(datagram.from + 1, host.number,
                                                        datagram.number);
     }
-    oracle_.trace.line([&] { return datagram_text(datagram.bytes); });
+    oracle_.trace.line([&] { return text_of(datagram.from, datagram.bytes); });
     step(host, broker::DatagramReceived{from, datagram.bytes, link});
 }
 
@@ -178,8 +177,8 @@ void Cluster::on_connected(const Work& work) {
     }
     if (!host.up() || starts || !host.node()->accepting()) {
         oracle_.trace.line([&] {
-            return fmt::format("n{}/{} refuses client {}{}", host.number, host.incarnation,
-                               connection.client + 1, starts ? ": it is starting" : "");
+            return fmt::format("n{}/{} refuses {}{}", host.number, host.incarnation,
+                               client_name(connection.client), starts ? ": it is starting" : "");
         });
         connection.closed_by_broker = true;
         clients.on_closed(work.target);
@@ -279,10 +278,6 @@ void Cluster::deliver_request(Host& host, std::uint32_t connection, const FrameI
         deliver_call(host, connection, *tag, frame.bytes);
         return;
     }
-    oracle_.trace.line([&] {
-        return fmt::format("n{} gets {} of client {}", host.number, request_text(payload),
-                           oracle_.network.connections().at(connection).client + 1);
-    });
     if (tag != nullptr && tag->kind == RequestKind::group) {
         deliver_to_coordinator(host, connection, *tag, payload);
         return;

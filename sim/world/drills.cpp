@@ -68,7 +68,9 @@ void report_drill(Oracle& oracle, const DrillPlan& plan, const DrillOutcome& out
     Violations& violations = oracle.violations();
     violations.checked(rule_of(plan.action), outcome.is_judged ? 1 : 0);
     if (outcome.breach) {
-        violations.add(outcome.breach->rule, node, [&] { return outcome.breach->text; });
+        violations.add(
+            outcome.breach->rule, node, [&] { return outcome.breach->text; },
+            outcome.breach->where);
     }
     if (const std::optional<broker::CheckFailure>& failure = outcome.failed_check) {
         violations.add_check(place_of(*failure), node, [&] {
@@ -89,6 +91,7 @@ bool World::drill(std::uint32_t host, DrillAction action, std::uint64_t seed) {
         return false;
     }
     DrillOutcome const outcome = run_drill(planned);
+    cluster_.forget_probes();
     report_drill(oracle_, planned, outcome);
     return outcome.is_judged || outcome.failed_check;
 }

@@ -82,6 +82,7 @@ bool Cluster::start(std::uint32_t index) {
     host.schedule->begin_start();
     BootFailure const failure = boot(host, std::exchange(host.stopped_cleanly, false));
     Duration const waited = host.schedule->end_start();
+    trace_probes(host);
     oracle_.trace.line([&] {
         return fmt::format("n{}/{} start{}", host.number, host.incarnation,
                            failure.reason.empty() ? "" : " failed: " + failure.reason);

@@ -78,12 +78,18 @@ void Cluster::step(Host& host, const broker::Event& event) {
         // The rules judge the event as the node got it.
         host.process.event = &host.process.server->step(clock, event);
     } catch (const CheckTripped& tripped) {
+        trace_probes(host);
         bool const excused = oracle_.excuses(host, tripped.failure);
-        oracle_.trace.line(
-            [&] { return fmt::format("n{} CHECK {}", host.number, tripped.failure.condition); });
+        if (const broker::CheckFailure& failure = tripped.failure; oracle_.trace.is_read()) {
+            oracle_.trace.report(fmt::format("n{} CHECK {}", host.number, failure.condition),
+                                 fmt::format("{}:{}", failure.file, failure.line));
+        }
         end_tripped(host, excused);
         host.process.event = nullptr;
         return;
+    }
+    if (!probe_hits_.empty()) [[unlikely]] {
+        trace_probes(host);
     }
     if (host.limits.memory.any()) {
         credit_memory(host);
@@ -181,21 +187,9 @@ inline void Cluster::trace_facts(const Host& host) const {
         }
         oracle_.trace.fold((static_cast<std::uint64_t>(fact.kind) << 48U) ^
                            (fact.index.value() << 8U) ^ fact.term.value());
-        oracle_.trace.line([&] {
-            constexpr const char* names[] = {
-                "leader",  "deposed",   "accepted",        "truncated",    "appended",  "committed",
-                "serving", "installed", "compacted",       "log start",    "asked for", "refused",
-                "fate",    "deleted",   "transfer failed", "contradicted", "diverged"};
-            static_assert(std::size(names) ==
-                          static_cast<std::size_t>(broker::FactKind::diverged) + 1);
-            std::string const last =
-                fact.last == LogIndex{} ? "" : fmt::format("..{}", fact.last.value());
-            return fmt::format("n{}/{} {} {} term {} index {}{}{}", host.number, host.incarnation,
-                               oracle_.topics.label(fact.partition),
-                               names[static_cast<std::size_t>(fact.kind)], fact.term.value(),
-                               fact.index.value(), last,
-                               fact.reason == nullptr ? "" : fmt::format(": {}", fact.reason));
-        });
+        if (oracle_.trace.is_read()) [[unlikely]] {
+            trace_fact(host, fact);
+        }
     }
 }
 
@@ -285,6 +279,9 @@ void Cluster::release_effects(Host& host) {
     if (oracle_.trace.observer() != nullptr) {
         oracle_.trace.observer()->on_datagram_sent(host.number, effect.to + 1, effect.bytes);
     }
+    oracle_.trace.line([&] {
+        return fmt::format("to n{}: {}", effect.to + 1, text_of(host.index(), effect.bytes));
+    });
     std::uint32_t const word = word_of(effect.bytes);
     oracle_.network.datagrams().send(host.index(), effect.to, std::move(effect.bytes), word,
                                      host.incarnation);

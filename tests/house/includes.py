@@ -45,7 +45,7 @@ SCENARIOS = {
 }
 
 KERNEL = {"engine", "devices", "rules", "kernel"}
-RUNNER = {"process", "planted", "selection", "findings", "runner"}
+RUNNER = {"inspect", "process", "planted", "selection", "findings", "runner"}
 # The simulator, from the bottom up: which of its rooms a room may include from.
 ROOMS = {
     "engine": set(),
@@ -57,11 +57,12 @@ ROOMS = {
     "drills": {"engine", "devices"},
     "world": KERNEL | {"clients", "oracle", "drills"},
     "run": KERNEL | {"clients", "oracle", "world"},
+    "inspect": KERNEL | {"run"},
     "enumerate": {"engine", "devices", "clients", "world", "run"},
     "process": {"engine"},
     "planted": {"process"},
     "selection": {"run", "process", "planted"},
-    "findings": {"engine", "rules", "run", "process", "planted", "selection"},
+    "findings": {"engine", "rules", "run", "inspect", "process", "planted", "selection"},
     "runner": {"engine", "rules", "run"} | RUNNER,
     "coverage": {"process"},
     "locate": {"engine", "rules", "run", "coverage"} | RUNNER,

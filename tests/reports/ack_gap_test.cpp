@@ -72,14 +72,14 @@ TEST_CASE("ack gap: sends with acks=0 wait for nothing", "[reports]") {
               .partition.empty());
 }
 
-TEST_CASE("send rates: a send counts in the slice in which it ends", "[reports]") {
+TEST_CASE("send rates: a send to the partition counts in the slice in which it ends", "[reports]") {
     constexpr std::int64_t second = 1'000'000'000;
     SendRates const rates = send_rates(history_of({{0, sent, 1},
                                                    {0, sent, 2},
                                                    {1000, acked, 1},
                                                    {2000, sent, 3},
                                                    {second, acked, 2},
-                                                   {second, given_up, 3}}));
+                                                   {second, given_up, 3}, {second, sent, 4, "t/1"}, {2 * second, acked, 4, "t/1"}}), "t/0");
 
     REQUIRE(rates.slices.size() > 2);
     CHECK(rates.slices.front().acked == 1);

@@ -14,13 +14,18 @@ from environment import missing
 PATIENCE = 120
 # Written at the end of a page: runs the script of a test, and leaves its answer in the page.
 PROBE = """<script>
-window.addEventListener("load", () => {
+window.addEventListener("load", async () => {
     const press = (key, more) => document.querySelector(".canvas").dispatchEvent(
         new KeyboardEvent("keydown", {key, bubbles: true, cancelable: true, ...more}));
     const text = (place) => (document.querySelector(place) || {textContent: ""}).textContent;
+    const until = async (holds) => {
+        while (!holds()) {
+            await new Promise((wake) => setTimeout(wake, 10));
+        }
+    };
     let seen = null;
     try {
-        seen = (() => { %s })();
+        seen = await (async () => { %s })();
     } catch (error) {
         seen = {error: String(error)};
     }
@@ -42,8 +47,9 @@ def chromium():
 def open_page(page, fragment="", script="return null;", width=1200, height=900, shot=None):
     """Opens a page (a path), runs `script` in it, and returns its answer.
 
-    press(key) sends a key to the picture, text(selector) reads an element. shot: a file for a
-    screenshot of the page instead; the answer is then None.
+    press(key) sends a key to the picture, text(selector) reads an element, and
+    `await until(function)` waits. shot: a file for a screenshot of the page instead; the answer is
+    then None.
     """
     with tempfile.TemporaryDirectory(prefix="brokersim-browser-") as folder:
         copy = pathlib.Path(folder) / "page.html"
@@ -54,6 +60,8 @@ def open_page(page, fragment="", script="return null;", width=1200, height=900, 
                    f"--user-data-dir={folder}/profile", f"--window-size={width},{height}"]
         if os.geteuid() == 0:
             command.append("--no-sandbox")  # as root it has none
+        if "await " in script:
+            command.append("--virtual-time-budget=600000")
         command.append(f"--screenshot={shot}" if shot else "--dump-dom")
         done = subprocess.run([*command, copy.as_uri() + fragment], capture_output=True, text=True,
                               timeout=PATIENCE, check=False)

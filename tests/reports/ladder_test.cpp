@@ -1,7 +1,6 @@
 // Ladders, causes and signatures of small hand-made timelines; bundles read back as written.
 #include "reports/diagnosis/ladder.h"
 
-#include "broker_core/base/probes.h"
 #include "reports/diagnosis/diagnosis.h"
 #include "reports/diagnosis/explain.h"
 #include "reports/diagnosis/lanes.h"
@@ -228,14 +227,8 @@ TEST_CASE("diagnosis: a sound acknowledgement is not the cause of an early commi
           "at event 5 the message was written on 1 and synced on 0 of 3 brokers");
 }
 
-TEST_CASE("diagnosis: the circumstances name the rarest probes and the last fault", "[ladder]") {
+TEST_CASE("diagnosis: the circumstances name the kind of the step and the last fault", "[ladder]") {
     Timeline timeline = timeline_with({});
-    auto const synced = static_cast<std::uint32_t>(broker::Probe::wal_sync_done);
-    auto const truncated = static_cast<std::uint32_t>(broker::Probe::log_truncated);
-    timeline.probe_sets = {{synced}, {synced, truncated}};
-    timeline.probe_steps = {{synced, 2}, {truncated, 1}};
-    timeline.moments = {{.change = Change::probes, .node = 1, .event = 5, .item = 0},
-                        {.change = Change::probes, .node = 2, .event = 20, .item = 1}};
     timeline.faults = {
         Fault{.id = "a", .kind = "clog", .nodes = {1, 3}, .event = 7, .effective = true},
         Fault{.id = "b", .kind = "pause", .event = 9},
@@ -243,14 +236,7 @@ TEST_CASE("diagnosis: the circumstances name the rarest probes and the last faul
     Failure failure{.violated = "R20", .event = 20, .time_ns = 2'000, .node = 2, .during = "disk"};
 
     CHECK(diagnose(timeline, failure, {}).circumstances ==
-          "n2 handled a disk completion and reached log_truncated (a conflicting suffix was "
-          "truncated), wal_sync_done (a sync of the log completed); the last fault began 0.000002 "
-          "s earlier: clog on n1, n3");
-    failure.node = 1;
-    CHECK(diagnose(timeline, failure, {})
-              .circumstances.starts_with(
-                  "n1 handled a disk completion, having reached wal_sync_done (a sync of the "
-                  "log completed) at event 5;"));
+          "n2 handled a disk completion; the last fault began 0.000002 s earlier: clog on n1, n3");
 }
 
 TEST_CASE("diagnosis: a run that never settles fails at its deadline", "[ladder]") {

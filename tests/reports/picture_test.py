@@ -149,7 +149,7 @@ class TestFailure:
             return [state(), go("#event=90&broker=1&heartbeats=1&scale=1&message="),
                 go("#event=90")];
         """)
-        assert seen[1] == ["", "1", "0", True, True]
+        assert seen[1] == ["", "-1", "1", "0", True, True]
         assert seen[2] == seen[0]
 
     def test_links_with_nonsense_show_the_failure(self):
@@ -271,7 +271,7 @@ class TestCluster:
     def test_an_event_of_a_busy_run_opens_with_its_surroundings(self, tmp_path):
         page = report(tmp_path, "busy", "base-three-brokers", "--seed", "1")
         seen = see(page, SHAPES + """
-            const [, partition] = document.querySelectorAll(".controls select");
+            const [, , partition] = document.querySelectorAll(".controls select");
             const [beats] = document.querySelectorAll(".controls input[type=checkbox]");
             const counts = [shapes("flight")];
             partition.value = 1;
@@ -438,3 +438,110 @@ def test_members_have_lanes_with_generations_joins_and_commits(tmp_path):
     """)
     assert {"billing/1", "billing/2", "generation 1", "generation 2"} <= set(seen["texts"])
     assert min(seen["owns"], seen["joins"], seen["commits"], seen["refused"]) > 0, seen
+
+
+def test_a_member_is_followed_and_does_not_crash_when_the_run_ends(tmp_path):
+    page = report(tmp_path, "group", "zombie-cannot-commit", "--seed", "1")
+    seen = see(page, """
+        const told = [];
+        press("Home");
+        for (let before; before !== text(".now strong"); press("ArrowRight")) {
+            before = text(".now strong");
+            told.push(text(".now ul"));
+        }
+        return told.join(" ");
+    """, "#member=billing/2")
+    assert "billing/2.1: joins" in seen and "the drain phase begins" in seen
+    assert "billing/1" not in seen and "crashes" not in seen and "append" not in seen
+
+
+@pytest.mark.parametrize("width, height", [(1200, 900), (390, 700)], ids=["desktop", "phone"])
+class TestAgainstReplay:
+    """The page says what `replay` says, at both widths."""
+
+    RUN = ("vote-ignores-the-log", "--seed", "1")
+
+    @pytest.fixture(autouse=True)
+    def set_up(self, tmp_path, width, height):
+        page = report(tmp_path, "votes", *self.RUN)
+        self.see = lambda script, link="": see(page, script, link, width=width, height=height)
+
+    def test_the_panel_is_the_state_at_each_cause(self):
+        seen = self.see("""
+            await until(() => document.querySelector(".state table"));
+            return ["f", "c", "c", "c"].map((key) => {
+                press(key);
+                const cells = [...document.querySelectorAll(".state td[data-path]")];
+                return {event: document.querySelector(".state").dataset.event, now: text(".now"),
+                    values: Object.fromEntries(cells.filter((one) => one.textContent).map((one) =>
+                        [one.dataset.path, one.textContent])),
+                    changed: cells.filter((one) => one.className).map((one) => one.dataset.path)};
+            });
+        """)
+        for place, shown in enumerate(seen):
+            event = int(shown["event"])
+            assert f"event {event}," in shown["now"]
+            assert place == 0 or f"Step {place} of" in shown["now"]
+            values = json.loads(replay(*self.RUN, "--state-at", str(event), "--json"))["values"]
+            assert shown["values"] == {
+                path: value if isinstance(value, str) else json.dumps(value)
+                for path, value in values.items()
+                if not path.startswith("in_flight") and "orders/1" not in path}
+            changes = json.loads(replay(*self.RUN, "--state-at", f"{event - 1}..{event}", "--json"))
+            assert set(shown["changed"]) == {
+                one["path"] for one in changes["changes"] if "orders/1" not in one["path"]}
+
+    def test_bars_begin_and_end_at_their_events_whatever_the_filter(self):
+        log = replay(*self.RUN, "--log", "full", "--window", "1..20000")
+        fault, ends = re.search(r" s +fault (\S+) .* begins", log)[1], []
+        for words in (f"fault {fault} .* begins", f"fault {fault} .* ends",
+                      "n3/1 orders/0 leader term 2", "n3/1 orders/0 deposed"):
+            ends.append(int(re.search(rf"^ *(\d+) .* s +{words}", log, re.M)[1]))
+        for broker in (0, 2):
+            seen = self.see(f"""
+                const cursor = (event) => {{
+                    location.hash = `#event=${{event}}&broker={broker}&from=1&to=20000`;
+                    window.dispatchEvent(new HashChangeEvent("hashchange"));
+                    const box = document.querySelector(".cursor").getBBox();
+                    return [text(".now strong"), box.x + box.width / 2];
+                }};
+                const span = (place) => {{
+                    const box = document.querySelector(place).getBBox();
+                    return [box.x, box.x + box.width];
+                }};
+                return [{ends}.map(cursor), [...span("[data-fault='{fault}']"),
+                    ...span(".leads.term2[data-node='3']")]];
+            """)
+            for event, (now, cursor), edge in zip(ends, *seen):
+                assert now.startswith(f"event {event},") and abs(cursor - edge) < 1
+
+    def test_buttons_and_text_stay_on_one_screen(self):
+        seen = self.see("""
+            await until(() => document.querySelector(".state table"));
+            document.querySelector(".state").scrollIntoView();
+            const boxes = [...document.querySelectorAll(".stepper button, .now")].map((one) =>
+                one.getBoundingClientRect());
+            return [boxes.every((box) => box.top >= 0 && box.bottom <= innerHeight / 2),
+                document.documentElement.scrollWidth <= innerWidth];
+        """)
+        assert seen == [True, True]
+
+    def test_reloads_and_filters_keep_the_zoom_and_a_click_takes_its_lane(self):
+        zoom = 'location.hash.match(/from=.*?&to=[^&]*/)[0]'
+        link, first = self.see(f'press("+"); return [location.hash, {zoom}];')
+        seen = self.see(f"""
+            const zooms = [{zoom}];
+            const clicks = [1, 2, 3].map((node) => {{
+                const box = document.querySelector(`[data-node='${{node}}']`).getBoundingClientRect();
+                document.querySelector(".canvas").dispatchEvent(new MouseEvent("click",
+                    {{clientX: innerWidth / 2, clientY: box.top + box.height / 2}}));
+                return text(".now ul");
+            }});
+            const broker = document.querySelectorAll(".controls select")[1];
+            broker.value = 2;
+            broker.dispatchEvent(new Event("change"));
+            return [[...zooms, {zoom}], clicks];
+        """, link)
+        assert seen[0] == [first, first]
+        assert len(set(seen[1])) == 3
+        assert all(f"n{node}" in told for node, told in enumerate(seen[1], 1))

@@ -11,6 +11,7 @@ brokersim_test(test_sim SIM_HEADERS
             engine/index_set_test.cpp engine/process_timers_test.cpp
             engine/spilling_list_test.cpp engine/check_tripped_test.cpp
             world/metrics_test.cpp engine/scheduler_test.cpp engine/strengths_test.cpp
+            engine/state_tree_test.cpp
             enumerate/crash_images_test.cpp enumerate/enumeration_test.cpp findings/bundle_test.cpp
             selection/expectations_test.cpp locate/suspicion_test.cpp
             process/temporary_file_test.cpp mutants/mutants_test.cpp

@@ -2,7 +2,7 @@
 // between two visible events is logarithmic in its duration, unless the reader chooses time to
 // scale.
 
-/// The axis position of each listed event; only visible events take up space.
+/// The axis position of each listed event; only those in `visible` take up space.
 function positionsOf(run, visible, toScale) {
     if (toScale) {
         return Float64Array.from(run.times, (time) => time / 1000);
@@ -18,6 +18,18 @@ function positionsOf(run, visible, toScale) {
         positions[i] = position;
     }
     return positions;
+}
+
+/// Maps a value of one ascending array to the other one, linearly between their items and beyond
+/// their ends. So a view has fractions of event numbers as its ends, which any axis can show.
+function mapped(value, from, to) {
+    const next = firstFrom(from, value);
+    if (next === 0 || next === from.length) {
+        const end = Math.max(next - 1, 0);
+        return to[end] + value - from[end];
+    }
+    const share = (value - from[next - 1]) / (from[next] - from[next - 1]);
+    return to[next - 1] + share * (to[next] - to[next - 1]);
 }
 
 /// Binary search: the first index of an ascending array whose value is at least `least`.

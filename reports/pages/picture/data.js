@@ -63,6 +63,7 @@ function readRun(raw) {
         outcome: groups.outcome[i], generation: groups.generation[i],
         partitions: groups.partitions[i], text: groups.text[i],
     }));
+    run.causes = raw.causes.at.map((at, i) => ({type: "cause", at, text: raw.causes.text[i]}));
     run.memberLanes = [...new Set(groups.lane)].sort();
     run.firstBroken = run.moments.find((one) => one.change === "violation");
     run.messages = summed(messages.sequence).map((sequence, i) => ({

@@ -16,6 +16,13 @@ function element(name, attributes, text) {
     return made;
 }
 
+/// An HTML element with these properties and children.
+function make(name, values, ...inside) {
+    const made = Object.assign(document.createElement(name), values);
+    made.append(...inside);
+    return made;
+}
+
 /// Computes the geometry. Sizes follow the width of the window, so text keeps its size on a phone.
 function layoutOf(run, width) {
     const narrow = width < 600;
@@ -110,7 +117,7 @@ class Drawing {
             const leads = span.role === "leads";
             const style = leads ? `leads term${span.term % termColours}`
                 : span.role.replace(" ", "-");
-            this.add("path", {class: style, d: `M${left},${y(node)}H${end}`});
+            this.add("path", {class: style, d: `M${left},${y(node)}H${end}`, "data-node": node});
             const label = leads ? `leads, term ${span.term}` : span.role;
             if (span.role !== "follows" && end - left > label.length * 6.5 + 6) {
                 this.add("text", {class: "role", x: left + 3, y: y(node) - 8}, label);
@@ -123,7 +130,7 @@ class Drawing {
         const {memberY, gutter, right} = this.layout;
         this.run.memberLanes.forEach((lane, row) => {
             const y = memberY(row);
-            this.add("text", {x: 2, y: y + 4}, lane);
+            this.add("text", {x: 2, y: y + 4, class: lane === this.view.member ? "word" : ""}, lane);
             this.add("path", {class: "no-replica", d: `M${gutter},${y}H${right}`});
             for (const span of assignmentsOf(this.run, lane, this.view.partition)) {
                 const left = Math.max(this.x(span.from), gutter);
@@ -353,7 +360,7 @@ class Drawing {
             taken[row].push(range);
             const y = lanes + 4 + row * 18;
             this.add("rect", {class: fault.effective ? "fault" : "fault idle", x: left, y,
-                width: end - left, height: 12});
+                width: end - left, height: 12, "data-fault": fault.id});
             this.add("text", {class: "fault-name", ...at, y: y + 10}, text);
         }
         if (rest > 0) {
@@ -374,7 +381,8 @@ class Drawing {
     }
 }
 
-/// view: {from, to, positions, partition, flights, disk, stations, moments, groupSteps, event}.
+/// view: {from, to, positions, partition, member, flights, disk, stations, moments, groupSteps,
+/// event}.
 function draw(run, width, view) {
     const drawing = new Drawing(run, layoutOf(run, width), view);
     drawing.phases(view.moments.filter((one) => one.change === "phase"));

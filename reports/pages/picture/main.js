@@ -6,10 +6,11 @@ class Picture {
         this.run = run;
         this.home = run.firstBroken ? run.firstBroken.at : placeOf(run, run.focus.event);
         this.opening = run.focus.opensAt ? placeOf(run, run.focus.opensAt) : this.home;
+        this.panel = new StatePanel(run, document.getElementById("states").textContent);
         this.build();
         this.readLink();
         this.select();
-        this.frame(this.range || this.closeUp());
+        this.open();
         window.addEventListener("resize", () => this.draw());
         for (const name of ["beforeprint", "afterprint"]) {
             window.addEventListener(name, () => {
@@ -21,7 +22,7 @@ class Picture {
             if (location.hash !== this.written) {
                 this.readLink();
                 this.select();
-                this.frame(this.range || this.closeUp());
+                this.open();
                 this.host.scrollIntoView({block: "nearest"});
             }
         });
@@ -30,11 +31,6 @@ class Picture {
     // -- Controls ---------------------------------------------------------------------------------
 
     build() {
-        const make = (name, values, ...inside) => {
-            const made = Object.assign(document.createElement(name), values);
-            made.append(...inside);
-            return made;
-        };
         const button = (text, title, act) => make("button", {type: "button", title, onclick: act},
             text);
         const chosen = (label, key, options) => {
@@ -51,10 +47,8 @@ class Picture {
         };
         const ticked = (label, key) => {
             const box = make("input", {type: "checkbox", onchange: () => {
-                const shown = this.shown();
                 this.choice[key] = box.checked;
-                this.select();
-                this.frame(shown);
+                this.changed();
             }});
             this.fields[key] = box;
             return make("label", {}, box, " ", label);
@@ -64,14 +58,21 @@ class Picture {
             onchange: () => this.takeMessage(message.value)});
         this.fields.message = message;
         const brokers = Array.from({length: this.run.brokers}, (_, i) => [i + 1, `n${i + 1}`]);
-        const controls = make("div", {className: "controls"},
+        const ofCauses = this.run.causes.length === 0 ? [] : [
+            button("◀ Cause", "the cause before (shift-C)", () => this.toCause(-1)),
+            button("Cause ▶", "the next step in the chain of causes (C)", () => this.toCause(1))];
+        const steps = make("div", {className: "controls"},
             button("◀ Earlier", "the event before (left arrow)", () => this.step(-1)),
-            button("Later ▶", "the event after (right arrow)", () => this.step(1)),
-            button("Failure", "the first broken rule (F)", () => this.go(this.home)),
+            button("Later ▶", "the event after (right arrow)", () => this.step(1)), ...ofCauses,
+            button("Failure", "the first broken rule (F)", () => this.go(this.home)));
+        const members = chosen("Member", "member",
+            [[-1, "all"], ...this.run.memberLanes.map((name, i) => [i, name])]);
+        members.hidden = this.run.memberLanes.length === 0;
+        const controls = make("div", {className: "controls"},
             button("+", "zoom in (+)", () => this.zoom(0.5)),
             button("−", "zoom out (-)", () => this.zoom(2)),
             button("Whole run", "everything that passes the filters (0)", () => this.frame()),
-            make("label", {}, "Message ", message),
+            make("label", {}, "Message ", message), members,
             chosen("Broker", "broker", [[0, "all"], ...brokers]),
             chosen("Partition", "partition", this.run.partitions.map((name, i) => [i, name])),
             ticked("heartbeats", "beats"), ticked("time to scale", "scale"));
@@ -83,7 +84,8 @@ class Picture {
         this.now.setAttribute("role", "status");
         this.near = make("ol", {className: "near"});
         this.near.setAttribute("aria-label", "events around this one");
-        this.host.replaceChildren(controls, this.canvas, this.now, this.near);
+        this.host.replaceChildren(make("div", {className: "stepper"}, steps, this.now), this.canvas,
+            controls, this.near, this.panel.host);
         document.addEventListener("keydown", (event) => {
             // Before anything has the focus, Home and End still scroll the page.
             const free = event.target === document.body && !["Home", "End"].includes(event.key);
@@ -113,41 +115,67 @@ class Picture {
         this.changed();
     }
 
+    /// A filter keeps the zoom, unless nothing that passes it is in the view.
     changed() {
+        const [from, to] = this.shown();
         this.select();
-        this.frame(this.closeUp());
+        const isShown = (at) => this.run.numbers[at] >= from && this.run.numbers[at] <= to;
+        if (this.marks.length === 0 || this.marks.some(({at}) => isShown(at))) {
+            this.show(from, to);
+        } else {
+            this.frame();
+        }
+    }
+
+    /// Shows the range of the link, or else the events around the selected one.
+    open() {
+        if (this.range) {
+            this.show(...this.range);
+        } else {
+            this.frame(this.closeUp());
+        }
     }
 
     // -- What is visible --------------------------------------------------------------------------
 
     select() {
         const {message, broker, partition, beats, scale} = this.choice;
+        const member = this.run.memberLanes[this.choice.member];
         const life = message < 0 ? null : lifeOf(this.run, message);
+        const follows = (one) => (life ? life.has(one) : member === undefined);
         const here = (one) => broker === 0 || one.node === 0 || one.node === broker;
         const flights = this.run.flights.filter((one) => one.partition === partition &&
-            (broker === 0 || one.from === broker || one.to === broker) &&
-            (life ? life.has(one) : beats || !cargos[one.cargo].startsWith("heartbeat")));
+            (broker === 0 || one.from === broker || one.to === broker) && follows(one) &&
+            (life || beats || !cargos[one.cargo].startsWith("heartbeat")));
         const disk = this.run.disk.filter((one) => one.partition === partition && here(one) &&
-            (!life || life.has(one)));
+            follows(one));
         const stations = life ? this.run.stations.filter((one) => life.has(one) && here(one)) : [];
-        const moments = this.run.moments.filter((one) => one.change !== "committed" && here(one) &&
+        const ofLanes = this.run.moments.filter((one) => one.change !== "committed" &&
             (one.partition === partition || !["became_leader", "stepped_down", "serving"].includes(
                 one.change)));
-        const groupSteps = this.run.groupSteps.filter((one) => one.kind === "assign" ||
-            one.partitions.length === 0 || one.partitions.includes(partition));
+        const moments = ofLanes.filter(here);
+        const groupSteps = this.run.groupSteps.filter((one) => (member === undefined
+            ? one.kind === "assign" || one.partitions.length === 0 ||
+                one.partitions.includes(partition) : one.lane === member));
+        // What a click can hit: each with its event, and its node or the lane of its member.
+        this.marks = [...flights.flatMap((one) => [{at: one.at, node: one.from},
+            ...(one.until < 0 ? [] : [{at: one.until, node: one.to}])]), ...disk, ...stations,
+        ...moments, ...groupSteps];
         this.visible = new Uint8Array(this.run.numbers.length);
-        for (const kind of [flights, disk, stations, moments, groupSteps]) {
-            for (const one of kind) {
-                this.visible[one.at] = 1;
-                if (one.until > 0) {
-                    this.visible[one.until] = 1;
-                }
-            }
+        for (const {at} of [...this.marks, ...this.run.causes, {at: this.choice.event}]) {
+            this.visible[at] = 1;
         }
-        this.visible[this.choice.event] = 1;
-        const positions = positionsOf(this.run, this.visible, scale);
-        this.view = {flights, disk, stations, moments, groupSteps, partition, positions, from: 0,
-            to: 1};
+        // The roles, faults and assignments of all lanes are drawn, so their ends need a place.
+        const placed = this.visible.slice();
+        for (const {at} of [...ofLanes, ...this.run.groupSteps.filter((one) =>
+            ["assign", "leave"].includes(one.kind))]) {
+            placed[at] = 1;
+        }
+        const positions = positionsOf(this.run, placed, scale);
+        this.axis = {numbers: this.run.numbers.filter((_, at) => placed[at]),
+            positions: positions.filter((_, at) => placed[at])};
+        this.view = {flights, disk, stations, moments, groupSteps, partition, member, positions,
+            from: 0, to: 1};
     }
 
     /// The range of events around the selected one; undefined if the whole run should be shown.
@@ -162,10 +190,17 @@ class Picture {
         return [events[Math.max(at - around, 0)], events[Math.min(at + around, events.length - 1)]];
     }
 
-    /// The first and the last event in the view.
+    /// The ends of the view, as numbers of events with fractions.
     shown() {
-        const {positions, from, to} = this.view;
-        return [from, to].map((end) => Math.min(firstFrom(positions, end), positions.length - 1));
+        return [this.view.from, this.view.to].map((end) =>
+            Number(mapped(end, this.axis.positions, this.axis.numbers).toFixed(3)));
+    }
+
+    show(from, to) {
+        [this.view.from, this.view.to] = [from, to].map((end) =>
+            mapped(end, this.axis.numbers, this.axis.positions));
+        this.view.to = Math.max(this.view.to, this.view.from + 1e-3);
+        this.keep();
     }
 
     /// Zooms to `range`, a pair of events; without a range, to all visible events.
@@ -220,6 +255,14 @@ class Picture {
         }
     }
 
+    toCause(by) {
+        const causes = by > 0 ? this.run.causes : this.run.causes.toReversed();
+        const next = causes.find(({at}) => (at - this.choice.event) * by > 0) ?? causes[0];
+        if (next) {
+            this.go(next.at);
+        }
+    }
+
     zoom(by, around) {
         const {positions, from, to} = this.view;
         const selected = positions[this.choice.event];
@@ -246,6 +289,7 @@ class Picture {
             ArrowRight: () => (event.shiftKey ? this.pan(0.25) : this.step(1)),
             Home: () => this.go(this.visible.indexOf(1)),
             End: () => this.go(this.visible.lastIndexOf(1)),
+            c: () => this.toCause(event.shiftKey ? -1 : 1),
             f: () => this.go(this.home), "+": () => this.zoom(0.5), "=": () => this.zoom(0.5),
             "-": () => this.zoom(2), 0: () => this.frame()};
         const act = acts[event.key] || acts[event.key.toLowerCase()];
@@ -285,7 +329,8 @@ class Picture {
         }
         this.canvas.addEventListener("click", (event) => {
             if (moved <= 4) {
-                this.pick(event.clientX - this.canvas.getBoundingClientRect().left);
+                const {left, top} = this.drawing.svg.getBoundingClientRect();
+                this.pick(event.clientX - left, event.clientY - top);
             }
         });
         this.canvas.addEventListener("wheel", (event) => {
@@ -296,14 +341,18 @@ class Picture {
         }, {passive: false});
     }
 
-    /// Selects the visible event that is nearest to the horizontal pixel position x.
-    pick(x) {
+    /// Selects the event of the mark that is nearest to this pixel.
+    pick(x, y) {
+        const {layout} = this.drawing;
         let best = this.choice.event;
         let distance = Infinity;
-        for (let i = 0; i < this.visible.length; ++i) {
-            const away = this.visible[i] ? Math.abs(this.drawing.x(i) - x) : Infinity;
-            if (away < distance) {
-                [best, distance] = [i, away];
+        for (const {at, node, lane} of this.marks) {
+            const row = lane === undefined ? layout.y(node)
+                : layout.memberY(this.run.memberLanes.indexOf(lane));
+            // A lane that is nearer wins, unless its next mark is far away.
+            const away = Math.abs(this.drawing.x(at) - x) + 4 * Math.abs(row - y);
+            if (away < distance && this.drawing.shows(at, at)) {
+                [best, distance] = [at, away];
             }
         }
         this.go(best);
@@ -323,10 +372,14 @@ class Picture {
         }
         const title = document.createElement("strong");
         title.textContent = `event ${this.run.numbers[at]}, ${timeText(this.run.times[at])}`;
-        const command = document.createElement("code");
-        command.textContent = `${this.run.program} replay ${this.run.subject} --break-at ` +
-            this.run.numbers[at];
-        this.now.replaceChildren(title, list, command);
+        const command = make("code", {},
+            `${this.run.program} replay ${this.run.subject} --debug ${this.run.numbers[at]}`);
+        const place = this.run.causes.findIndex((one) => one.at === at);
+        const cause = place < 0 ? [] : [make("div", {className: "cause"},
+            `Step ${place + 1} of ${this.run.causes.length} in the chain of causes: ` +
+            this.run.causes[place].text)];
+        this.now.replaceChildren(title, list, ...cause, command);
+        this.panel.show(this.run.numbers[at], this.run.partitions[this.choice.partition]);
         const around = [];
         for (let i = at, left = 3; i >= 0 && left > 0; --i) {
             if (this.visible[i]) {
@@ -368,6 +421,7 @@ class Picture {
         const link = new URLSearchParams(location.hash.slice(1));
         const {run} = this;
         const choice = {event: this.opening, message: run.focus.message, broker: 0,
+            member: run.memberLanes.indexOf(link.get("member")),
             partition: run.focus.partition, beats: false, scale: false};
         this.choice = choice;
         const number = (key, least, most) => {
@@ -388,9 +442,8 @@ class Picture {
         choice.broker = number("broker", 1, run.brokers) || 0;
         choice.beats = link.get("heartbeats") === "1";
         choice.scale = link.get("scale") === "1";
-        const [from, to] = [number("from", 0, last), number("to", 0, last)];
-        this.range = from !== null && to !== null && from < to
-            ? [placeOf(run, from), placeOf(run, to)] : undefined;
+        const [from, to] = ["from", "to"].map((key) => number(key, -Infinity, Infinity));
+        this.range = from !== null && to !== null && from < to ? [from, to] : undefined;
     }
 
     writeLink() {
@@ -399,7 +452,10 @@ class Picture {
         const link = new URLSearchParams({event: run.numbers[choice.event],
             message: choice.message < 0 ? "" : nameOfMessage(run, choice.message),
             partition: run.partitions[choice.partition] || "",
-            from: run.numbers[from], to: run.numbers[to]});
+            from, to});
+        if (choice.member >= 0) {
+            link.set("member", run.memberLanes[choice.member]);
+        }
         for (const [key, value] of [["broker", choice.broker], ["heartbeats", choice.beats],
             ["scale", choice.scale]]) {
             if (value) {
@@ -407,6 +463,7 @@ class Picture {
             }
         }
         this.fields.message.value = link.get("message");
+        this.fields.member.value = choice.member;
         this.fields.broker.value = choice.broker;
         this.fields.partition.value = choice.partition;
         this.fields.beats.checked = choice.beats;

@@ -79,5 +79,7 @@ function thingText(run, thing, at) {
 function eventTexts(run, at) {
     const order = (thing) => (thing.change === "violation" ? 0 : 1);
     const sorted = thingsIn(run, at).sort((a, b) => order(a) - order(b));
-    return sorted.map((thing) => thingText(run, thing, at));
+    const texts = sorted.map((thing) => thingText(run, thing, at));
+    const cause = run.causes.find((one) => one.at === at);
+    return texts.length === 0 && cause ? [cause.text.split("\n")[0]] : texts;
 }

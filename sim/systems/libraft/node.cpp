@@ -82,6 +82,8 @@ public:
         return false;
     }
 
+    void show_state(sys::StateView& view) const override { show(raft_, store_, view); }
+
 private:
     static Node& of(void* data) { return *static_cast<Node*>(data); }
 
@@ -108,9 +110,9 @@ private:
         raft_set_snapshot_threshold(&raft_, setting("snapshot_threshold"));
         raft_set_snapshot_trailing(&raft_, setting("snapshot_trailing"));
         raft_set_pre_vote(&raft_, setting("pre_vote") != 0);
-        raft_.tracer = on_heap(raft_tracer{this, setting("trace") != 0});
+        raft_.tracer = on_heap(raft_tracer{this, machine_.is_logged()});
         raft_.tracer->emit = [](raft_tracer* tracer, const char* file, int line, const char* text) {
-            of(tracer->impl).machine_.log(std::format("{}:{} {}", file, line, text));
+            of(tracer->impl).machine_.log(text, file, static_cast<std::uint32_t>(line));
         };
     }
 
@@ -271,7 +273,6 @@ brokersim::sys::Description brokersim_system() {
             .settings = {{"heartbeat", duration, 15'000'000, 1'000'000, 75'000'000},
                          {"snapshot_threshold", integer, 1024, 1, 1'000'000},
                          {"snapshot_trailing", integer, 2048, 1, 1'000'000},
-                         {"pre_vote", flag},
-                         {"trace", flag}},
+                         {"pre_vote", flag}},
             .describe = &libraft::describe};
 }

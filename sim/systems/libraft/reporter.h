@@ -1,4 +1,4 @@
-// Reporter: derives the facts of a node from the public fields of its `struct raft`.
+// Reporter: derives the facts and the state of a node from the public fields of its `struct raft`.
 #pragma once
 
 #include "sim/systems/libraft/store.h"
@@ -107,5 +107,41 @@ private:
     raft_index applied_ = 0;
     std::pair<raft_server*, raft_index> members_;
 };
+
+inline void show(const raft& node, const Store& store, sys::StateView& view) {
+    view.add("state", std::array{"unavailable", "follower", "candidate", "leader"}.at(node.state));
+    view.add("voted_for", node.voted_for);
+    view.add("last_stored", node.last_stored);
+    view.add("log.offset", node.log.offset);
+    view.add("configuration_index", node.configuration_index);
+    view.add("configuration_uncommitted_index", node.configuration_uncommitted_index);
+    view.add("election_timer_start", node.election_timer_start);
+    view.add("transfer.id", node.transfer == nullptr ? 0 : node.transfer->id);
+    view.add("snapshot.pending.index",
+             node.snapshot.pending.term > 0 ? node.snapshot.pending.index : 0);
+    view.add("snapshot.put.is_open", node.snapshot.put.data != nullptr);
+    view.add("store.term", store.term);
+    view.add("store.vote", store.vote);
+    view.add("store.snapshot_index", store.snapshot_index);
+    view.add("store.first_index", store.first_index);
+    view.add("store.last_index", store.entries.size() - 1);
+    if (node.state == RAFT_FOLLOWER) {
+        view.add("current_leader", node.follower_state.current_leader.id);
+    } else if (node.state == RAFT_CANDIDATE) {
+        view.add("in_pre_vote", node.candidate_state.in_pre_vote);
+    } else if (node.state == RAFT_LEADER) {
+        view.add("change.is_open", node.leader_state.change != nullptr);
+        view.add("promotee_id", node.leader_state.promotee_id);
+        for (unsigned i = 0; i < node.configuration.n; ++i) {
+            const raft_progress& peer = node.leader_state.progress[i];
+            std::string const of = std::format("progress.n{}.", node.configuration.servers[i].id);
+            view.add(of + "state", std::array{"probe", "pipeline", "snapshot"}.at(peer.state));
+            view.add(of + "match_index", peer.match_index);
+            view.add(of + "next_index", peer.next_index);
+            view.add(of + "snapshot_index", peer.snapshot_index);
+            view.add(of + "recent_recv", peer.recent_recv);
+        }
+    }
+}
 
 }  // namespace libraft

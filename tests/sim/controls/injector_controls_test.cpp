@@ -83,6 +83,7 @@ constexpr Control controls[] = {
     {"half_open", R"j("at":"1s")j"},
     {"refuse", R"j("at":"1s","target":"all","for":"1s")j",
      R"j({"id":"reset","at":"1100ms","do":"reset","target":"clients"},)j"},
+    {"intercept", R"j("at":"1s","target":"all")j"},
     {"disk_stall", R"j("at":"1s","target":"leader(orders/0)","for":"1s")j"},
     {"slow_disk", R"j("at":"1s","target":"leader(orders/0)","for":"2s","args":{"factor":50})j"},
     {"sync_error", R"j("at":"1s","target":"leader(orders/0)","for":"1s")j"},

@@ -1,6 +1,7 @@
 // What a shrunk scenario keeps of its failure.
 #include "sim/run/shrink.h"
 
+#include "reports/results/groups.h"
 #include "sim/run.h"
 #include "tests/support/written_scenario.h"
 
@@ -44,7 +45,7 @@ TEST_CASE("shrink: a first attempt that ends too early loses nothing", "[sim]") 
     ShrinkResult const result = shrink(scenario, run.plan, 5, run.signature, options);
 
     REQUIRE(result.started);
-    CHECK(run_once(result.scenario, result.seed).signature == run.signature);
+    CHECK(reports::group_of(run_once(result.scenario, result.seed).signature) == reports::group_of(run.signature));
 }
 
 TEST_CASE("shrink: an attempt that another process has lost is made here", "[sim]") {

@@ -1,0 +1,71 @@
+// CauseFinder: chooses the few steps that a failure depended on, from all steps before it.
+//
+// The failing step depended on the event that it handled, and on the state that it met. So the
+// chain has the steps that scheduled that event, those that moved the entry or message concerned,
+// and the last writers of that state. Most writers are routine: a step counts the more, the rarer
+// the lines that it reported and the changes that it made were in this run. Nothing here knows a
+// bug.
+#pragma once
+
+#include "reports/diagnosis/diagnosis.h"
+#include "sim/inspect/inspector.h"
+
+#include <cstdint>
+#include <deque>
+#include <map>
+#include <memory>
+#include <set>
+#include <string>
+#include <vector>
+
+namespace brokersim {
+
+class CauseFinder {
+public:
+    /// The timeline and the diagnosis of the failed run.
+    CauseFinder(const reports::Timeline& timeline, const reports::Diagnosis& diagnosis,
+                std::uint64_t failing_event);
+
+    /// Takes the steps in their order, with their lines and changes.
+    void add(Step&& step);
+    /// Requires that the Inspector of the steps still exists.
+    [[nodiscard]] std::vector<reports::Cause> chain() const;
+
+private:
+    /// One thing that a step has reported or changed.
+    struct Mark {
+        std::uint64_t kind;  // the same for the same line, or the same kind of change
+        const Step::Line* line;
+        const StateTree::Change* change;
+    };
+    struct Marked {
+        Step step;
+        std::vector<Mark> marks = {};
+        bool is_on_subject = false;  // it has touched the partition or the groups concerned
+    };
+    using Shared = std::shared_ptr<const Marked>;
+    enum class Place : std::uint8_t { subject, neutral, elsewhere };
+
+    [[nodiscard]] Place place_of(const Step::Line& line) const;
+    [[nodiscard]] Place place_of(const StateTree::Field& field) const;
+    /// The failing step, and those that led to its event.
+    [[nodiscard]] std::vector<Shared> triggers() const;
+    [[nodiscard]] double rarity(const Mark& mark) const;
+    [[nodiscard]] reports::Cause cause_of(const Marked& marked) const;
+
+    std::uint64_t failing_event_;
+    std::uint32_t node_;
+    bool is_about_groups_;
+    std::set<std::string, std::less<>> subjects_;  // labels of partitions; empty: all
+    std::set<std::string, std::less<>> others_;    // those of the other partitions
+    std::set<std::uint64_t> stations_;             // events that moved the entry or message
+    std::set<std::uint64_t> faults_;               // events in which a fault began that may matter
+    std::uint64_t warm_up_ends_ = 0;
+
+    std::map<std::uint64_t, std::uint64_t> counts_;  // by Mark::kind: the steps that have it
+    std::map<std::pair<std::uint64_t, std::uint64_t>, Shared> latest_;  // by kind and Step::nodes
+    std::vector<Shared> kept_;                                          // the steps of stations_
+    std::deque<Shared> recent_;
+};
+
+}  // namespace brokersim
