@@ -17,10 +17,10 @@ struct RunPage {
     const Repro& repro;
     const Timeline& timeline;
     const Diagnosis& diagnosis;
-    std::string story;        // explain_text(); empty if the run did not fail
-    std::string figures;      // the full text report
-    std::string subject;      // bundle, or scenario and seed, as typed on a command line
-    std::string headline;     // client_headline(), or why the run proves nothing; may be empty
+    std::string story;     // explain_text(); empty if the run did not fail
+    std::string figures;   // the full text report
+    std::string subject;   // bundle, or scenario and seed, as typed on a command line
+    std::string headline;  // client_headline(), or why the run proves nothing; may be empty
     /// The failure rates of re-randomised continuations of the run; nullptr if not requested.
     const FutureCurve* futures = nullptr;
     std::string suspects;              // the functions that `locate` ranked; empty: not asked for
@@ -28,7 +28,7 @@ struct RunPage {
     std::vector<std::string> excuses;  // why losses or an outage do not count as findings
     SendRates rates = {};
     AckGap ack_gap = {};
-    std::string campaign = {};  // the link to the page of its campaign; empty: it has none
+    std::string campaign = {};     // the link to the page of its campaign; empty: it has none
     std::string_view states = {};  // StateHistory::packed()
 };
 

@@ -307,7 +307,8 @@ std::string StateHistory::packed() const {
     return encoded.get();
 }
 
-std::string run_picture(const Timeline& timeline, const PictureFocus& focus, std::string_view still, std::string_view states) {
+std::string run_picture(const Timeline& timeline, const PictureFocus& focus, std::string_view still,
+                        std::string_view states) {
     bool const is_sampled = timeline.excerpt && !timeline.excerpt->is_quiet;
     Omitted omitted = is_sampled         ? Omitted::far_away
                       : timeline.excerpt ? Omitted::heartbeats

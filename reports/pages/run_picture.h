@@ -51,9 +51,10 @@ struct PictureFocus {
 /// below 5 MB. All disk writes and moments of the timeline stay.
 inline constexpr std::size_t picture_bytes_max = 3'500'000;
 
-/// The picture as HTML. states: StateHistory::packed(); empty: it has no panel. still: fallback HTML for browsers that do
-/// not run scripts.
-std::string run_picture(const Timeline& timeline, const PictureFocus& focus, std::string_view still, std::string_view states = {});
+/// The picture as HTML. states: StateHistory::packed(); empty: it has no panel. still: fallback
+/// HTML for browsers that do not run scripts.
+std::string run_picture(const Timeline& timeline, const PictureFocus& focus, std::string_view still,
+                        std::string_view states = {});
 
 /// The picture's CSS, to be added to the style sheet of the page.
 std::string_view picture_style();

@@ -51,16 +51,19 @@ struct Seeds {
     /// occurs.
     std::size_t asked = 0;
     bool is_endless = false;
+    bool seeks_bug = false;  // of --plant or --patch, until one seed fails
 };
 /// The seeds to run for one scenario. With --until-fail and no --seeds they are practically
 /// endless, unless the file expects a violation in only a share of its seeds. A scenario that
 /// expects a violation gets at least as many seeds as its file sets.
 Seeds seeds_for(const RunCommand& command, const Scenario& scenario) {
     constexpr std::uint64_t long_enough = 1'000'000;
-    bool const expects_share =
-        scenario.expect.in_seeds_of > 0 ||
-        scenario.expect.in_seeds_at_least_ppb < ExpectSpec{}.in_seeds_at_least_ppb;
     Seeds seeds;
+    seeds.seeks_bug = command.until_fail && scenario.expect.violates == any_property &&
+                      scenario.expect.in_seeds_at_least_ppb == 0;
+    bool const expects_share = !seeds.seeks_bug && (scenario.expect.in_seeds_of > 0 ||
+                                                    scenario.expect.in_seeds_at_least_ppb <
+                                                        ExpectSpec{}.in_seeds_at_least_ppb);
     seeds.is_endless = command.until_fail && !command.seeds && command.is_alone && !expects_share;
     seeds.all = seeds_of(scenario, command.seed, seeds.is_endless ? long_enough : command.seeds);
     if (seeds.is_endless && !command.seed) {
@@ -188,7 +191,8 @@ private:
         }
         std::uint64_t const needed =
             expects_violation() ? findings_needed(scenario_.expect, sums_.seeds) : 1;
-        bool const has_enough = sums_.seeds >= seeds_.asked && sums_.expected >= needed;
+        bool const has_enough =
+            (seeds_.seeks_bug || sums_.seeds >= seeds_.asked) && sums_.expected >= needed;
         return !has_enough && !has_given_up_ && !has_lost_worker_ && !is_output_lost();
     }
 
@@ -481,7 +485,8 @@ void add_run_command(CommandLine& line) {
     add_runner_options(command, run.runner, run.runner);
     add_tags(command, run.selection.tags);
     command.add_flag("--until-fail", run.until_fail,
-                     "stop at the first seed after which the scenario is not as expected; a single "
+                     "stop at the first seed after which the scenario is not as expected, or that "
+                     "finds the bug of --plant or --patch; a single "
                      "scenario without --seeds runs until then");
     command.add_flag("--dry-run", run.dry_run, "only print what would run");
     command.add_flag("--json", run.selection.json, "one JSON object per line on stdout");

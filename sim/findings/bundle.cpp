@@ -193,10 +193,10 @@ std::string page_of(const BundleOf& of, const RunResult& result, const reports::
         headline = result.inconclusive_reasons.front();
     }
     bool const is_harmless = result.judged && result.judgement.anomalies.empty();
-    return reports::run_page(
-        reports::RunPage{repro, timeline, result.diagnosis, story, report_text(result),
-                         extras.subject, headline, extras.futures, extras.suspects, is_harmless,
-                         excuses_of(result), result.send_rates, result.ack_gap, extras.campaign, states});
+    return reports::run_page(reports::RunPage{
+        repro, timeline, result.diagnosis, story, report_text(result), extras.subject, headline,
+        extras.futures, extras.suspects, is_harmless, excuses_of(result), result.send_rates,
+        result.ack_gap, extras.campaign, states});
 }
 
 std::string campaign_page_from(const std::string& bundle) {

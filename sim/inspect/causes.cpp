@@ -17,6 +17,7 @@ namespace {
 constexpr std::size_t recent_max = 5000;  // steps among which the triggers are found
 constexpr std::size_t triggers_max = 4;
 constexpr std::size_t writers_max = 8;
+constexpr std::size_t overdue_max = 2;
 constexpr std::size_t lines_max = 4;  // that a cause shows, and as many changes
 
 /// A word tells states apart, as "probing" does. A number, a time or a list does not.
@@ -123,6 +124,7 @@ void CauseFinder::add(Step&& step) {
         }
     }
     for (const StateTree::Change& change : marked->step.changes) {
+        track_hold(marked, change);
         if (!change.is_implied && !change.is_void()) {
             consider(place_of(*change.field), {kind_of(change), nullptr, &change});
         }
@@ -140,6 +142,46 @@ void CauseFinder::add(Step&& step) {
     if (recent_.size() > recent_max) {
         recent_.pop_front();
     }
+}
+
+void CauseFinder::track_hold(const Shared& writer, const StateTree::Change& change) {
+    held_.resize(std::max<std::size_t>(held_.size(), change.field->id + 1));
+    bool const is_set = !change.after.empty() && !StateTree::is_zero(change.after);
+    Held const before =
+        std::exchange(held_[change.field->id], is_set ? Held{writer, &change} : Held{});
+    if (before.writer != nullptr && !change.is_implied) {
+        Holds& holds = holds_[change.field->kind];
+        holds.cleared += is_set ? 0 : 1;
+        holds.longest_ns =
+            std::max(holds.longest_ns, writer->step.time_ns - before.writer->step.time_ns);
+    }
+}
+
+std::vector<CauseFinder::Held> CauseFinder::overdue() const {
+    constexpr std::uint64_t cleared_min = 3;
+    constexpr double factor_min = 10;
+    std::multimap<double, Held, std::greater<>> by_factor;
+    std::map<std::uint64_t, std::size_t> by_kind;
+    for (const Held& held : held_) {
+        auto const holds = held.writer ? holds_.find(held.change->field->kind) : holds_.end();
+        if (holds == holds_.end() || holds->second.cleared < cleared_min) {
+            continue;
+        }
+        double const factor =
+            static_cast<double>(recent_.back()->step.time_ns - held.writer->step.time_ns) /
+            static_cast<double>(holds->second.longest_ns + 1);
+        if (factor >= factor_min) {
+            by_factor.emplace(factor, held);
+            ++by_kind[holds->first];
+        }
+    }
+    // What stays in many places is a normal state.
+    std::erase_if(by_factor, [&](const auto& one) {
+        const StateTree::Field& field = *one.second.change->field;
+        return by_kind[field.kind] > overdue_max || place_of(field) == Place::elsewhere;
+    });
+    return by_factor | std::views::values | std::views::take(overdue_max) |
+           std::ranges::to<std::vector>();
 }
 
 std::vector<CauseFinder::Shared> CauseFinder::triggers() const {
@@ -167,7 +209,7 @@ double CauseFinder::rarity(const Mark& mark) const {
            std::sqrt(static_cast<double>(counts_.at(mark.kind)));
 }
 
-reports::Cause CauseFinder::cause_of(const Marked& marked) const {
+reports::Cause CauseFinder::cause_of(const Marked& marked, const std::vector<Held>& overdue) const {
     const Step& step = marked.step;
     reports::Cause cause{step.event, step.time_ns, step.title(), {}};
     std::vector<Mark> marks = marked.marks;
@@ -196,8 +238,15 @@ reports::Cause CauseFinder::cause_of(const Marked& marked) const {
         }
     }
     for (const StateTree::Change& change : step.changes) {
-        if (shown.contains(&change)) {
+        bool const is_overdue = std::ranges::contains(overdue, &change, &Held::change);
+        if (is_overdue || shown.contains(&change)) {
             cause.details.push_back(shortened(change_text(change)) + owner_text(*change.field));
+        }
+        if (is_overdue) {
+            const Holds& holds = holds_.at(change.field->kind);
+            cause.details.push_back(
+                fmt::format("^ it stays until the failure; {} such values were cleared within {}",
+                            holds.cleared, reports::seconds_text(holds.longest_ns)));
         }
     }
     return cause;
@@ -212,6 +261,8 @@ std::vector<reports::Cause> CauseFinder::chain() const {
     };
     std::ranges::for_each(triggers(), choose);
     std::ranges::for_each(kept_, choose);
+    std::vector<Held> const stays = overdue();
+    std::ranges::for_each(stays, choose, &Held::writer);
     std::map<std::uint64_t, Shared, std::greater<>> writers;  // the newest first
     for (const Shared& one : latest_ | std::views::values) {
         writers.emplace(one->step.event, one);
@@ -244,7 +295,7 @@ std::vector<reports::Cause> CauseFinder::chain() const {
     }
     std::vector<reports::Cause> causes;
     for (const Shared& one : chosen | std::views::values) {
-        causes.push_back(cause_of(*one));
+        causes.push_back(cause_of(*one, stays));
     }
     return causes;
 }

@@ -3,8 +3,9 @@
 // The failing step depended on the event that it handled, and on the state that it met. So the
 // chain has the steps that scheduled that event, those that moved the entry or message concerned,
 // and the last writers of that state. Most writers are routine: a step counts the more, the rarer
-// the lines that it reported and the changes that it made were in this run. Nothing here knows a
-// bug.
+// the lines that it reported and the changes that it made were in this run. A failure may also
+// depend on a step that never came. So the chain has the steps that set a value which the code
+// usually clears soon, but did not clear this time. Nothing here knows a bug.
 #pragma once
 
 #include "reports/diagnosis/diagnosis.h"
@@ -44,14 +45,28 @@ private:
         bool is_on_subject = false;  // it has touched the partition or the groups concerned
     };
     using Shared = std::shared_ptr<const Marked>;
+    /// A value that is not zero, and the step that wrote it.
+    struct Held {
+        Shared writer;
+        const StateTree::Change* change = nullptr;
+    };
+    /// What became of the values of one Field::kind.
+    struct Holds {
+        std::uint64_t cleared = 0;
+        std::int64_t longest_ns = 0;  // until one was cleared or replaced
+    };
     enum class Place : std::uint8_t { subject, neutral, elsewhere };
 
     [[nodiscard]] Place place_of(const Step::Line& line) const;
     [[nodiscard]] Place place_of(const StateTree::Field& field) const;
     /// The failing step, and those that led to its event.
     [[nodiscard]] std::vector<Shared> triggers() const;
+    void track_hold(const Shared& writer, const StateTree::Change& change);
+    /// The values that have stayed far longer than any other of their kind, the worst first.
+    [[nodiscard]] std::vector<Held> overdue() const;
     [[nodiscard]] double rarity(const Mark& mark) const;
-    [[nodiscard]] reports::Cause cause_of(const Marked& marked) const;
+    [[nodiscard]] reports::Cause cause_of(const Marked& marked,
+                                          const std::vector<Held>& overdue) const;
 
     std::uint64_t failing_event_;
     std::uint32_t node_;
@@ -66,6 +81,8 @@ private:
     std::map<std::pair<std::uint64_t, std::uint64_t>, Shared> latest_;  // by kind and Step::nodes
     std::vector<Shared> kept_;                                          // the steps of stations_
     std::deque<Shared> recent_;
+    std::vector<Held> held_;  // by Field::id
+    std::map<std::uint64_t, Holds> holds_;
 };
 
 }  // namespace brokersim

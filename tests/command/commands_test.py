@@ -145,6 +145,9 @@ def test_until_fail(tmp_path):
         "--until-fail passes a void seed that is tolerated"
     code, _, err = call("run", "idle-epoch-forgotten", *out)
     assert code == 0 and " 20 runs " in err, "and seeds that may miss a rare bug"
+    code, lines, _ = call("run", "standard", "--plant", "vote-ignores-the-log", "--json", *out)
+    verdicts = re.findall(r'"type":"seed".*?"verdict":"(\w+)"', lines)
+    assert code == 0 and verdicts.index("fail") == len(verdicts) - 1, "one failure finds a plant"
     write_small(folder, "too-rare", extends="idle-epoch-forgotten", run={},
                 expect={"in_seeds": {"at_least": 0.9, "of": 20}})
     code, _, err = call("run", folder + "/too-rare.json", "--seed", "9", "--seeds", "20", *out)

@@ -79,7 +79,10 @@ TEST_CASE("send rates: a send to the partition counts in the slice in which it e
                                                    {1000, acked, 1},
                                                    {2000, sent, 3},
                                                    {second, acked, 2},
-                                                   {second, given_up, 3}, {second, sent, 4, "t/1"}, {2 * second, acked, 4, "t/1"}}), "t/0");
+                                                   {second, given_up, 3},
+                                                   {second, sent, 4, "t/1"},
+                                                   {2 * second, acked, 4, "t/1"}}),
+                                       "t/0");
 
     REQUIRE(rates.slices.size() > 2);
     CHECK(rates.slices.front().acked == 1);

@@ -16,7 +16,8 @@ std::vector<std::string> changes_of(StateTree& tree) {
     return texts;
 }
 
-void write_peers(StateTree& tree, std::initializer_list<std::pair<const char*, std::uint64_t>> peers) {
+void write_peers(StateTree& tree,
+                 std::initializer_list<std::pair<const char*, std::uint64_t>> peers) {
     tree.open("peers_");
     for (const auto& [name, match] : peers) {
         tree.open(StateTree::Name{name, true});
@@ -39,7 +40,8 @@ TEST_CASE("state tree: values come, change and go", "[sim]") {
     CHECK(changes_of(tree).empty());
 
     write_peers(tree, {{"n3", 6}});
-    CHECK(changes_of(tree) == Texts{"~peers.n3.match 5>6", "-peers.n2 >", "-peers.n2.match 4> implied"});
+    CHECK(changes_of(tree) ==
+          Texts{"~peers.n3.match 5>6", "-peers.n2 >", "-peers.n2.match 4> implied"});
 
     write_peers(tree, {{"n3", 6}, {"n2", 4}});
     CHECK(changes_of(tree) == Texts{"+peers.n2 >", "+peers.n2.match >4 implied"});

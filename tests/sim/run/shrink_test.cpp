@@ -45,7 +45,8 @@ TEST_CASE("shrink: a first attempt that ends too early loses nothing", "[sim]") 
     ShrinkResult const result = shrink(scenario, run.plan, 5, run.signature, options);
 
     REQUIRE(result.started);
-    CHECK(reports::group_of(run_once(result.scenario, result.seed).signature) == reports::group_of(run.signature));
+    CHECK(reports::group_of(run_once(result.scenario, result.seed).signature) ==
+          reports::group_of(run.signature));
 }
 
 TEST_CASE("shrink: an attempt that another process has lost is made here", "[sim]") {
