@@ -113,10 +113,12 @@ std::string write_overlay(const PatchFile& patch, const std::string& library_fil
     std::error_code error;
     files::create_directories(out, error);
     files::path base = library_file;
-    // A variant of a matrix needs a file of its own, because `extends` does not inherit a matrix.
-    if (under.name.contains('@')) {
-        base = out / (patch.name + "-variant.json");
-        require_written(write_file(base, write_scenario(under)), base);
+    // `extends` inherits no matrix, and cannot leave the repository as a user's file may.
+    if (under.name.contains('@') || !command.scenario.empty()) {
+        base = out / (patch.name + "-base.json");
+        Scenario copy = under;
+        copy.cluster.image.clear();  // it has no effect, and its file stays behind
+        require_written(write_file(base, write_scenario(copy)), base);
     }
     Overlay const overlay{.name = patch.name + "-planted",
                           .base = files::absolute(base).lexically_normal().lexically_relative(

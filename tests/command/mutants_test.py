@@ -248,6 +248,10 @@ def test_outside(tmp_path):
     again = pasted(lines_of(result)[0]["repro"])
     assert again.returncode == 0 and again.stderr.endswith(f" --patch {bug}\n"), \
         "`run --patch` finds it, too, and its command names the patch"
+    told = mutants("run", "--patch", bug, "--campaigns", 1, "--seeds", 3, "--out",
+                   tmp_path / "outside").stderr
+    bundle = re.search(r"run explain (\S+)", told)[1]
+    assert "FAIL " in told and run("replay", bundle).returncode == 1, "its bundle holds the patch"
     counted = run("scenario", "preview", "base-one-broker", "--patch", bug, "--seeds", 2, "--json")
     assert json.loads(counted.stdout)["fail"] == 2, "and so does a preview"
     none = patch("changes-nothing", source.replace(stamp, "0 + " + stamp, 1))
