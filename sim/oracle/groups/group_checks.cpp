@@ -52,7 +52,7 @@ void check_rewrite(std::uint32_t node, const broker::groups::Coordinator& coordi
         offsets.apply(broker::partition::RecordBatchView{entry.payload});
         generations.load(broker::partition::RecordBatchView{entry.payload});
     }
-    auto const report = [&](const std::string& group, const char* what) {
+    auto const report = [&](const std::string& group, std::string_view what) {
         violations.add("G3.dropped", node, [&] {
             return fmt::format(
                 "n{} deleted its log of offsets below {}, and with it {} of group {}", node,
@@ -62,7 +62,13 @@ void check_rewrite(std::uint32_t node, const broker::groups::Coordinator& coordi
     violations.checked(Rule::g3);
     for (const auto& [name, committed] : coordinator.offsets().groups()) {
         if (const auto* const kept = offsets.find(name); kept == nullptr || *kept != committed) {
-            report(name, "an offset");
+            auto const lost = std::ranges::find_if(committed, [&](const auto& one) {
+                return kept == nullptr || !std::ranges::contains(*kept, one);
+            });
+            report(name, lost == committed.end()
+                             ? "the deletion of an offset"
+                             : fmt::format("the offset in {}/{}", lost->first.topic,
+                                           lost->first.partition));
         }
     }
     auto const kept = generations.generations();

@@ -270,9 +270,11 @@ private:
         }
         known.until = std::max(known.until, e.now + lifetime_ / 2);
         if (!replica->raft().configuration().joint() && view.moves_to != known.newest.to) {
-            require("R30.dropped", false, e.node,
-                    "keeps {} on {}, although the newest request is for {}", partition.name,
-                    brokers_text(view.voters), brokers_text(known.newest.to));
+            require(
+                "R30.dropped", false, e.node,
+                "has {} on {} and takes {} for its target, although the newest request is for {}",
+                partition.name, brokers_text(view.voters), brokers_text(view.moves_to),
+                brokers_text(known.newest.to));
         }
     }
 

@@ -24,9 +24,9 @@ public:
             check_remembered(e, "rejected as out of order");
         }
         require("B14.cause", !is_groundless(e) && !contradicts_last_batch(e), e.node,
-                "refused a valid batch of {} bytes for {} (acks={}) with {}", e.request.batch_bytes,
-                e.model.name, e.request.acks == 1 ? "1" : "all",
-                broker::protocol::name_of(e.error));
+                "refused a valid batch of {} bytes for {} (acks={}, sequence {}) with {}",
+                e.request.batch_bytes, e.model.name, e.request.acks == 1 ? "1" : "all",
+                e.request.first_sequence, broker::protocol::name_of(e.error));
     }
 
 private:
