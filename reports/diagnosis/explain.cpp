@@ -7,6 +7,7 @@
 
 #include <fmt/core.h>
 
+#include <ranges>
 #include <set>
 #include <tuple>
 
@@ -292,9 +293,10 @@ std::string explain_text(const Timeline& timeline, const Diagnosis& diagnosis) {
     write_cause(head, diagnosis);
     head.exhibit(diagnosis.exhibit);
     std::string text = head.finish();
-    text +=
-        diagnosis.causes.empty() ? "" : "\nthe steps that led to it, and what was rare in each\n";
-    for (const Cause& cause : diagnosis.causes) {
+    text += diagnosis.causes.empty()
+                ? ""
+                : "\nthe steps that led to it, the latest first, and what was rare in each\n";
+    for (const Cause& cause : diagnosis.causes | std::views::reverse) {
         broker::append_text(text, "  {:>8}  {:>12}  {}\n", cause.event, seconds_text(cause.time_ns),
                             cause.what);
         for (const std::string& detail : cause.details) {
