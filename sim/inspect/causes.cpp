@@ -18,7 +18,8 @@ constexpr std::size_t recent_max = 5000;  // steps among which the triggers are 
 constexpr std::size_t triggers_max = 4;
 constexpr std::size_t writers_max = 8;
 constexpr std::size_t overdue_max = 2;
-constexpr std::size_t lines_max = 4;  // that a cause shows, and as many changes; the failing step twice that
+constexpr std::size_t lines_max =
+    4;  // that a cause shows, and as many changes; the failing step twice that
 
 /// A word tells states apart, as "probing" does. A number, a time or a list does not.
 std::uint64_t kind_of(const StateTree::Change& change) {
@@ -178,7 +179,8 @@ std::vector<CauseFinder::Held> CauseFinder::overdue() const {
     // What stays in many places is a normal state.
     std::erase_if(by_factor, [&](const auto& one) {
         const StateTree::Field& field = *one.second.change->field;
-        return by_kind[field.kind] > overdue_max || place_of(field) == Place::elsewhere;
+        return by_kind[field.kind] > overdue_max || place_of(field) == Place::elsewhere ||
+               one.second.writer->step.event <= warm_up_ends_;
     });
     return by_factor | std::views::values | std::views::take(overdue_max) |
            std::ranges::to<std::vector>();
@@ -219,7 +221,9 @@ reports::Cause CauseFinder::cause_of(const Marked& marked, const std::vector<Hel
     std::set<std::uint64_t> kinds;
     std::array<std::size_t, 2> taken{};  // lines, changes
     for (const Mark& mark : marks) {
-        if (kinds.insert(mark.kind).second && taken[mark.line != nullptr ? 0 : 1]++ < lines_max * (step.event == failing_event_ ? 2 : 1)) {
+        if (kinds.insert(mark.kind).second &&
+            taken[mark.line != nullptr ? 0 : 1]++ <
+                lines_max * (step.event == failing_event_ ? 2 : 1)) {
             shown.insert(mark.line != nullptr ? static_cast<const void*>(mark.line) : mark.change);
         }
     }

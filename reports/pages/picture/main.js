@@ -378,7 +378,8 @@ class Picture {
         const cause = place < 0 ? [] : [make("div", {className: "cause"},
             `Step ${place + 1} of ${this.run.causes.length} in the chain of causes: ` +
             this.run.causes[place].text)];
-        this.now.replaceChildren(title, list, ...cause, command);
+        const told = list.querySelector(".bad") ? [list, ...cause] : [...cause, list];
+        this.now.replaceChildren(title, ...told, command);
         this.panel.show(this.run.numbers[at], this.run.partitions[this.choice.partition]);
         const around = [];
         for (let i = at, left = 3; i >= 0 && left > 0; --i) {

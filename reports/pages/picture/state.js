@@ -101,9 +101,11 @@ class StatePanel {
             }
             return made;
         };
+        const breakable = (path) => path.split(/(?<=\.)/).flatMap((word) => [word, make("wbr", {})]);
         const table = make("table", {}, make("tr", {}, ...["", ...nodes].map((text) =>
             make("th", {}, text))), ...[...rows].map(([row, fields]) =>
-            make("tr", {}, make("th", {}, row), ...nodes.map((one) => cell(fields.get(one))))));
+            make("tr", {}, make("th", {}, ...breakable(row)),
+                ...nodes.map((one) => cell(fields.get(one))))));
         const changes = table.querySelectorAll(".changed").length;
         const isMain = ["process", "state", ...this.run.partitions].includes(title) ||
             title.endsWith(" raft");
