@@ -43,8 +43,9 @@ public:
 
     /// Adds the ops that were recorded since the last call, which belong to this event.
     void catch_up(std::uint64_t event);
-    /// The run ends its members from now on. The history has that as crashes, and no story does.
-    void end() { is_over_ = true; }
+    /// From now on only the end of the run stops a member. The history has that as a crash, and no
+    /// story does.
+    void end_faults() { is_over_ = true; }
 
 private:
     struct Client {
@@ -77,7 +78,7 @@ void GroupStory::catch_up(std::uint64_t event) {
                           history_.membership_of(op).group == History::none) {
             continue;
         }
-        if (is_over_ && op.kind == OpKind::leave) {
+        if (is_over_ && op.kind == OpKind::leave && op.type != OpType::ok) {
             continue;
         }
         History::Membership const stated =
@@ -231,10 +232,10 @@ public:
     }
 
     void on_phase(std::string_view name) override {
-        if (groups_ && (name == "drain" || name == "done")) {
-            groups_->end();
-        }
         add_group_steps();
+        if (groups_ && name == "heal") {
+            groups_->end_faults();
+        }
         LogRecorder::on_phase(name);
         if (name == "done") {  // free the memory for the judge, which runs next
             nodes_.clear();
