@@ -161,7 +161,8 @@ std::vector<Element> changed_plan(const Subject& subject, const WhatIf& words,
         }
     }
     if (!added.empty()) {
-        Scenario around = subject.scenario;  // the parser's messages name this path
+        // The faults must fit the cluster of this seed, not the smallest of a swarm.
+        Scenario around = with_script(subject.scenario, {}, subject.seed);
         around.path = std::filesystem::path{around.path}.replace_filename("(added)");
         plan.append_range(value_or_fail(parse_faults(around, added), ExitCode::usage,
                                         "the added faults are not valid"));

@@ -119,6 +119,8 @@ def test_what_if_leaves_a_sound_broker_sound():
             told = answer(*STANDARD, *option.format(event).split())
             assert (told["failure"], told["without_effect"]) == ("none", [])
             assert event <= told["parts_at"] < event + 200
+    swarm = answer("replay", "quick-swarm", "--seed", 236, "--add", "2544:crash:n3:1s")
+    assert swarm["without_effect"] == [], "a broker that the smallest cluster of the swarm lacks"
     for wrong, words in (("--fail=1", "faults strike only"), ("--without=x", "no fault x"),
                          ("--delay=3000", "EVENT:TIME"), ("--add=3000:crsh", "crash"),
                          (f"--drop={event}", "needs the arrival of a message")):

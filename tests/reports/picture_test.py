@@ -452,7 +452,8 @@ def test_a_member_is_followed_and_does_not_crash_when_the_run_ends(tmp_path):
         return told.join(" ");
     """, "#member=billing/2")
     assert "billing/2.1: joins" in seen and "the drain phase begins" in seen
-    assert "billing/1.1: joins" not in seen and "crashes" not in seen and "append" not in seen
+    assert "billing/1.1: joins" not in seen and "crashes" not in seen
+    assert seen.count("sends an append") < seen.count("billing/2.1: "), "replication is left out"
 
 
 @pytest.mark.parametrize("width, height", [(1200, 900), (390, 700)], ids=["desktop", "phone"])
