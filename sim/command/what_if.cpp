@@ -87,6 +87,10 @@ Json fault_for(const Asked& asked, const Step& step, std::uint32_t ties) {
                                              : "a message or a disk operation",
                   step.event, step.title());
     }
+    if (is_disk && step.lines.empty()) {
+        fail_with(ExitCode::usage, "{}: the disk operation of event {} ended with its process",
+                  asked.option, step.event);
+    }
     Json fault = {{"do", "intercept"}, {"target", fmt::format("n{}", step.host + 1)}};
     if (asked.option == "--fail") {
         // By DiskOperation::Kind. The end of the fault starts the broker again.
