@@ -383,6 +383,9 @@ private:
     Diagnosis finish() {
         found_.node = failure_.node;
         found_.partition = partition();
+        std::ranges::stable_partition(found_.messages, [this](auto message) {
+            return timeline_.messages[message].partition == found_.partition;
+        });
         std::string& text = found_.circumstances;
         text = failure_.node == 0 || failure_.event == 0 ? "" : step_words();
         const Fault* const last =

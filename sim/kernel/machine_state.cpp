@@ -1,5 +1,4 @@
 // What the kernel knows of the state of a run: machines, files, and all that is in flight.
-#include "reports/diagnosis/timeline.h"
 #include "sim/devices/operation_text.h"
 #include "sim/kernel/machines.h"
 
@@ -82,8 +81,10 @@ void Machines::write_in_flight(StateTree& out) const {
     }
     auto const when = [&](WorkKind kind, std::uint32_t target, std::size_t slot) {
         auto const found = due.find({kind, target, static_cast<std::uint32_t>(slot)});
-        return found == due.end() ? "held up"
-                                  : "due at " + reports::seconds_text(found->second.nanoseconds());
+        return found == due.end()
+                   ? "held up"
+                   : fmt::format("due at {}.{:06} s", found->second.nanoseconds() / 1'000'000'000,
+                                 found->second.nanoseconds() / 1'000 % 1'000'000);
     };
     out.open("in_flight");
     for (const auto& [slot, datagram] :
