@@ -5,9 +5,9 @@ brokersim_library(brokersim_run_command brokersim::run_command NOT_IN_RUNS
 # The other commands for any system.
 brokersim_library(brokersim_commands brokersim::commands NOT_IN_RUNS
     SOURCES campaign_command.cpp check_cli.cpp completion.cpp debugger.cpp doc_command.cpp
-            explain_command.cpp futures.cpp general_commands.cpp locate_command.cpp own_system.cpp preview_command.cpp
-            replay_command.cpp replay_log.cpp report_command.cpp scenario_command.cpp
-            shrink_command.cpp what_if.cpp
+            explain_command.cpp futures.cpp general_commands.cpp locate_command.cpp
+            own_system.cpp preview_command.cpp replay_command.cpp replay_log.cpp report_command.cpp
+            scenario_command.cpp shrink_command.cpp what_if.cpp
     LINK brokersim::run_command brokersim::campaign brokersim::locate brokersim::import
          brokersim::shrink)
 

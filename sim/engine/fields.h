@@ -131,7 +131,7 @@ struct MemberWriter {
         if constexpr (!std::is_pointer_v<T>) {
             write(out, name, value);
         } else if constexpr (requires { sizeof(*value); }) {
-            if (format.contains("*%p")) {  // the address of the member, and not a pointer in it
+            if (format.contains('*')) {  // the address of the member, and not a pointer in it
                 write(out, name, *value);
             }
         }

@@ -16,7 +16,7 @@ DETERMINISTIC = ("broker_core/", "sim/", "faults/", "scenarios/")
 AROUND_RUNS = re.compile(
     r"broker_core/posix/|"
     r"sim/(process|planted|harness|selection|findings|runner|coverage|locate|search)/|"
-    r"sim/(campaign|mutants|live|command)/|"
+    r"sim/(campaign|mutants|live|command)/|sim/inspect/causes\.|"
     r"sim/systems/(?!broker/)|"  # std::chrono is their unit; runs check their determinism
     r"faults/kinds/kinds\.cpp$|"  # locks the list of kinds, to which a system may add
     r"sim/kernel/fiber\.(h|cpp)$|"  # limits the processor time of a step

@@ -533,7 +533,8 @@ class TestAgainstReplay:
         seen = self.see(f"""
             const zooms = [{zoom}];
             const clicks = [1, 2, 3].map((node) => {{
-                const box = document.querySelector(`[data-node='${{node}}']`).getBoundingClientRect();
+                const lane = document.querySelector(`[data-node='${{node}}']`);
+                const box = lane.getBoundingClientRect();
                 document.querySelector(".canvas").dispatchEvent(new MouseEvent("click",
                     {{clientX: innerWidth / 2, clientY: box.top + box.height / 2}}));
                 return text(".now ul");

@@ -130,7 +130,8 @@ class Drawing {
         const {memberY, gutter, right} = this.layout;
         this.run.memberLanes.forEach((lane, row) => {
             const y = memberY(row);
-            this.add("text", {x: 2, y: y + 4, class: lane === this.view.member ? "word" : ""}, lane);
+            this.add("text", {x: 2, y: y + 4, class: lane === this.view.member ? "word" : ""},
+                lane);
             this.add("path", {class: "no-replica", d: `M${gutter},${y}H${right}`});
             for (const span of assignmentsOf(this.run, lane, this.view.partition)) {
                 const left = Math.max(this.x(span.from), gutter);

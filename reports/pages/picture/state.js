@@ -51,7 +51,8 @@ class StatePanel {
         if (!states) {
             return;
         }
-        const command = make("code", {}, `${run.program} replay ${run.subject} --state-at ${event}`);
+        const command = make("code", {},
+            `${run.program} replay ${run.subject} --state-at ${event}`);
         this.host.dataset.event = event;
         if (event < states.from || event > states.to) {
             this.host.replaceChildren(make("p", {}, `This page has the state from event ` +
@@ -62,8 +63,8 @@ class StatePanel {
         this.host.replaceChildren(make("h3", {}, `The state after event ${event}`),
             ...[...this.sections(values, before, partition)].map(([name, rows]) =>
                 this.section(name, rows, values, before)),
-            make("p", {className: "soft"}, "Marked: changed by this event. With what is in flight: ",
-                command));
+            make("p", {className: "soft"},
+                "Marked: changed by this event. With what is in flight: ", command));
     }
 
     /// By name: its rows, each with the field of every node. A section is a part of a replica, of
@@ -77,7 +78,8 @@ class StatePanel {
             if (isOther || !(values[field] || before.has(field))) {
                 return;
             }
-            const [first, ...rest] = group[field] === partition ? [partition] : group[field].split(".");
+            const [first, ...rest] =
+                group[field] === partition ? [partition] : group[field].split(".");
             const title = `${part[field]} ${first}`.trim();
             const row = [...rest, leaf].join(".");
             const rows = sections.get(title) || sections.set(title, new Map()).get(title);
@@ -101,7 +103,8 @@ class StatePanel {
             }
             return made;
         };
-        const breakable = (path) => path.split(/(?<=\.)/).flatMap((word) => [word, make("wbr", {})]);
+        const breakable = (path) =>
+            path.split(/(?<=\.)/).flatMap((word) => [word, make("wbr", {})]);
         const table = make("table", {}, make("tr", {}, ...["", ...nodes].map((text) =>
             make("th", {}, text))), ...[...rows].map(([row, fields]) =>
             make("tr", {}, make("th", {}, ...breakable(row)),
