@@ -49,7 +49,10 @@ add_executable(brokersim-debug EXCLUDE_FROM_ALL command/planted.cpp)
 foreach(library IN LISTS BROKERSIM_BROKER_LOGIC)
     brokersim_sources_of(${library} sources)
     add_library(debuggable_${library} OBJECT EXCLUDE_FROM_ALL ${sources})
-    target_compile_options(debuggable_${library} PRIVATE -O0 -g -w)
+    # GCC tracks the variables of {fmt}, which asks for -Og. gdb would then take the whole file for
+    # optimised, and stop in each function before its arguments are in place.
+    target_compile_options(debuggable_${library} PRIVATE
+        -O0 -g -w $<$<CXX_COMPILER_ID:GNU>:-fno-var-tracking>)
     target_link_libraries(debuggable_${library} PRIVATE ${library})
     set_target_properties(debuggable_${library} PROPERTIES EXPORT_COMPILE_COMMANDS OFF)
     target_sources(brokersim-debug PRIVATE $<TARGET_OBJECTS:debuggable_${library}>)

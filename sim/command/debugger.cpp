@@ -52,23 +52,26 @@ void debug_at(const Subject& subject, const std::string& typed) {
         replay += c == '%' ? "%" : c == '"' || c == '\\' ? "\\" : "";
         replay += c;
     }
-    // The program raises SIGTRAP before the event. The next step of a process handles it.
+    // The program raises SIGTRAP before the event. A process handles it in its next step or start.
+    auto const for_each_entry = [&](std::string_view command) {
+        return subject.scenario.system == nullptr
+                   ? fmt::format("  {0} broker::Node::step\n  {0} broker::Node::boot_each\n",
+                                 command)
+                   : fmt::format("  {} brokersim::SystemNodes::step\n", command);
+    };
     std::string const script = fmt::format(
         R"(set confirm off
 define event
   set $event = $arg0
   eval "run {} %d", $event
-  tbreak {}
-  continue
-end
+{}  continue
+{}end
 define back
   event $event-1
 end
 event {}
 )",
-        replay,
-        subject.scenario.system == nullptr ? "broker::Node::step" : "brokersim::SystemNodes::step",
-        event);
+        replay, for_each_entry("break"), for_each_entry("clear"), event);
     int const commands = memfd_create("commands", 0);
     if (commands < 0 || ::write(commands, script.data(), script.size()) != std::ssize(script)) {
         fail_with(ExitCode::environment, "cannot pass the commands to gdb");

@@ -3,7 +3,6 @@
 import json
 import os
 import re
-import signal
 import subprocess
 from itertools import takewhile
 from pathlib import Path
@@ -43,13 +42,15 @@ def test_run_in_a_livelock(tmp_path):
 
 
 @pytest.mark.second_tier
+@pytest.mark.packages("gdb")
+@pytest.mark.targets("brokersim-debug")
 def test_hang(tmp_path):
     """A broker that does not end a step is found, and its bundle replays."""
     alone = run("run", HANG, "--out", tmp_path / "last")
     assert alone.returncode == 0 and re.search(r"L5 at event \d+, .* does not end", alone.stderr), \
         "run ends it, and says where"
-    stopped = pasted(re.search(r"debugger:\n +(.*)", alone.stderr).group(1))
-    assert stopped.returncode == -signal.SIGTRAP, "a debugger stops before it"
+    stopped = pasted(re.search(r"debugger:\n +(.*)", alone.stderr).group(1), input="")
+    assert "broker::Node::boot_each (" in stopped.stdout, "gdb stops in the start that hangs"
     seed = re.search(r"seed (0x[0-9a-f]+)", alone.stderr).group(1)
     replayed = run("replay", HANG, "--seed", seed, "--json")
     lines = [json.loads(line) for line in replayed.stdout.splitlines()]

@@ -64,10 +64,10 @@ def campaign(out, *arguments, scenarios=(SMALL,), **options):
     return run("campaign", *scenarios, "-q", "--out", out, "--no-canaries", *arguments, **options)
 
 
-def pasted(line):
+def pasted(line, **options):
     """Runs a line of output as a shell would, but with this build, whatever commit it asks for."""
     command = re.fullmatch(r"\s*(git switch --detach [0-9a-f]{12} && )?\./dev run (.*)", line)
-    return run(*shlex.split(command.group(2)))
+    return run(*shlex.split(command.group(2)), **options)
 
 
 def summary(folder):
