@@ -25,6 +25,19 @@ def test_sqlite_keeps_its_rows_with_durable_settings(tmp_path):
     assert campaign(tmp_path / "night", "--seeds", 600, scenarios=("sqlite-swarm",)).returncode == 0
 
 
+def test_sqlite_survives_a_power_loss_soon_after_a_failed_sync(tmp_path):
+    """The loss strikes at each moment of the next start, and of the checkpoint that follows."""
+    path = sqlite_with(tmp_path, journal_mode="wal", page_size="512B", wal_autocheckpoint=4)
+    path.write_text(json.dumps(json.loads(path.read_text()) | {
+        "run": {"virtual_time": "2s"}, "workload": {"messages": 40, "rate": "20/s"},
+        "faults": {"swarm": None, "script": [
+            {"id": "error", "at": "1s", "do": "sync_error", "target": "n1", "for": "250ms",
+             "args": {"strikes": "all", "during": "writeback"}, "may_miss": True},
+            {"id": "loss", "at": {"uniform": ["1250ms", "1262ms"]}, "do": "crash", "target": "n1",
+             "args": {"kind": "power"}, "for": "100ms", "may_miss": True}]}}))
+    assert run("run", path, "--seeds", 400, "--out", tmp_path / "out").returncode == 0
+
+
 @pytest.mark.parametrize("mode, synchronous", [("delete", "off"), ("wal", "normal")])
 def test_sqlite_loses_rows_with_unsafe_settings(tmp_path, mode, synchronous):
     scenario = sqlite_with(tmp_path, journal_mode=mode, synchronous=synchronous)

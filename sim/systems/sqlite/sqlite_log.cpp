@@ -14,7 +14,7 @@ public:
         constexpr std::array modes = {"delete", "truncate", "persist", "wal", "memory"};
         auto const mode = static_cast<std::size_t>(machine.setting("journal_mode"));
         bool const syncs = machine.setting("syncs_at_start") != 0;
-        if (syncs && !sync_journal()) {
+        if (syncs && !(sync_journal() && rewrite_wal())) {
             machine.exit("it cannot sync its journal");
         }
         sqlite3_open_v2("log.db", &database_, SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE,
@@ -27,10 +27,9 @@ public:
             mode == 3 ? "exclusive" : "normal", machine.setting("page_size"),
             machine.setting("synchronous"), modes.at(mode), machine.setting("wal_autocheckpoint")));
         // The last process may have left a transaction that is visible and not durable. One more
-        // commit syncs it. If its sync has failed, only writing it again helps: a checkpoint does.
+        // commit syncs it.
         if (syncs) {
-            execute(std::format("PRAGMA wal_checkpoint(TRUNCATE); PRAGMA user_version = {}",
-                                machine.random(INT32_MAX)));
+            execute(std::format("PRAGMA user_version = {}", machine.random(INT32_MAX)));
         }
     }
     ~Log() override { sqlite3_close(database_); }
@@ -61,6 +60,19 @@ private:
     bool sync_journal() {
         sys::DiskResult<> const synced = machine_.disk().sync("log.db-journal");
         return synced || synced.error() == sys::DiskError::not_found;
+    }
+
+    /// Frames whose sync has failed are visible, and no later sync stores them. A checkpoint would
+    /// copy them into the database, which a power loss could then leave half written for good.
+    bool rewrite_wal() {
+        sys::Disk& disk = machine_.disk();
+        sys::DiskResult<std::string> const frames = disk.read("log.db-wal");
+        if (!frames) {
+            return frames.error() == sys::DiskError::not_found;
+        }
+        return frames->empty() || (disk.create("wal.tmp") && disk.write("wal.tmp", 0, *frames) &&
+                                   disk.sync("wal.tmp") && disk.rename("wal.tmp", "log.db-wal") &&
+                                   disk.sync_directory());
     }
 
     /// After an error the process exits, because it cannot tell which of its rows are durable.
