@@ -243,7 +243,8 @@ def test_last_lines(tmp_path):
     for scenario, _, line in planted(PLANTED[-1:]):
         one = (scenario, "--seed", line["seed"])
         ending = (r"VIOLATED \w+\nFAIL .*\n(  .*\n)*  because .*\n(  mechanism .*\n)?"
-                  r"  circumstances: .*\n(  \w+ means: .*\n)+  signature ")
+                  r"  circumstances: .*\n(  \w+ means: .*\n)+  \w+ is checked in .*\n"
+                  r"  signature ")
         for words in (("run", *one, "--out", tmp_path / "last"), ("replay", *one),
                       ("explain", *one),
                       ("report", *one, "--out", tmp_path / "last.html"),

@@ -246,8 +246,9 @@ def test_outside(tmp_path):
     assert result.returncode == 0 and lines_of(result)[0]["detected"], \
         "a bug from outside is built and found"
     again = pasted(lines_of(result)[0]["repro"])
-    assert again.returncode == 0 and again.stderr.endswith(f" --patch {bug}\n"), \
-        "`run --patch` finds it, too, and its command names the patch"
+    repeated = pasted(again.stderr.splitlines()[-1])
+    assert again.returncode == 0 and "same failure" in repeated.stderr, \
+        "`run --patch` finds it, too, and its last command repeats the failure"
     told = mutants("run", "--patch", bug, "--campaigns", 1, "--seeds", 3, "--out",
                    tmp_path / "outside").stderr
     bundle = re.search(r"run explain (\S+)", told)[1]

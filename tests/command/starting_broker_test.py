@@ -13,5 +13,5 @@ def test_starting_broker_refuses_clients():
         start = log.index("n1/2 start")
         starting = log[start:log.index("n1/2 orders/0 serving", start)]
         assert "n1 gets" not in starting, f"seed {seed}: a request reached the starting broker"
-        refused += starting.count("n1/2 refuses client")
+        refused += starting.count("n1/2 refuses ")
     assert refused > 0, "no client tried the starting broker"

@@ -151,7 +151,8 @@ def test_planted_bugs_on_request(tmp_path, there):
     done = must(program, "run", INCIDENT, "--seed", 1, cwd=there)
     assert "found as expected in 1" in done.stderr
     # The commands that it prints work as they are.
-    commands = [line for line in done.stderr.split("\n") if " replay " in line]
+    commands = [line for line in done.stderr.split("\n") if " replay " in line
+                and "--state-at" not in line]
     assert len(commands) == 2
     for command in commands:
         assert command.startswith(f"    '{program}' replay ")

@@ -157,24 +157,20 @@ TEST_CASE("a document says the same as text, Markdown and HTML") {
                    Catch::Contains("<svg></svg>"));
 }
 
-TEST_CASE("the picture opens the partition of the message, else that of the first broken rule") {
+TEST_CASE("the picture opens the partition that the broken rule names") {
     Timeline timeline = fail_over();
     timeline.partitions = {Partition{"orders/0"}, Partition{"orders/1"}, Partition{"orders/12"}};
-    auto const opens = [&](std::optional<std::uint32_t> message, const std::string& partition) {
-        PictureFocus focus;
-        focus.message = message;
-        std::string const picture = picture_of(timeline, focus);
-        return picture.find("\"partition\":" + partition + "},\"events\"") != std::string::npos;
-    };
-    Moment& broken = timeline.moments.back();
-    timeline.texts[broken.item] =
-        "B10: n2: the producer table of orders/12 is not the fold of its log";
-    CHECK(opens(std::nullopt, "2"));
-    CHECK(opens(0, "0"));
-    timeline.texts[broken.item] = "R9: n2 forgot its vote";
-    CHECK(opens(std::nullopt, "0"));
-    broken.partition = 1;
-    CHECK(opens(std::nullopt, "1"));
+    Diagnosis const diagnosis =
+        diagnose(timeline,
+                 {.violated = "B10",
+                  .event = 20,
+                  .text = "the producer table of orders/12 is not the fold of its log"},
+                 {});
+
+    std::string const page =
+        run_page(RunPage{repro_of("x"), timeline, diagnosis, "", "", "runs/x", ""});
+
+    CHECK(page.contains(R"("partition":2},"events")"));
 }
 
 TEST_CASE("the line of committed entries ends at the last one") {
@@ -230,13 +226,13 @@ TEST_CASE("the chart of a run shows leaders, power losses and violated rules") {
 
 TEST_CASE("text in a page is never interpreted as markup") {
     std::string const page = page_of("</pre><script>\"&'\xff");
-    // Two scripts are its own: the data of the picture, and what draws it.
+    // Three scripts are its own: the data of the picture, the states, and what draws them.
     std::size_t scripts = 0;
     for (std::size_t at = page.find("<script"); at != std::string::npos;
          at = page.find("<script", at + 1)) {
         ++scripts;
     }
-    CHECK(scripts == 2);
+    CHECK(scripts == 3);
     CHECK(page.find("alert(1)</script>") == std::string::npos);
     CHECK(page.find("&lt;script&gt;") != std::string::npos);
     CHECK(page.find('\xff') == std::string::npos);

@@ -53,7 +53,11 @@ TEST_CASE("bundle: that of a long run has its page and last events, and no older
     REQUIRE(bundle_with(130) == folder);
 
     CHECK_FALSE(files::exists(folder / "history.jsonl"));  // it is too large
-    CHECK(files::file_size(folder / "report.html") < 1'000'000);
+    std::string const page = read_bytes((folder / "report.html").string()).value();
+    std::size_t const states_at = page.find(R"(id="states")");
+    std::size_t const states = page.find("</script>", states_at) - states_at;
+    CHECK(page.size() - states < 1'000'000);
+    CHECK(states < 2'000'000);  // it has those of the last events only
     std::string const events = read_bytes((folder / "events.txt").string()).value();
     CHECK(std::stoull(events) > reports::event_marks_max);
     files::remove_all(root);

@@ -59,7 +59,7 @@ TEST_CASE("run: a planted bug that the linked broker lacks makes the run void", 
 TEST_CASE("run: the log says when a datagram is lost because its broker is down", "[sim]") {
     struct LostDatagrams final : TraceSink {
         void line(std::uint64_t, broker::Time, std::string_view text) override {
-            count += text.starts_with("lost: n") && text.ends_with(" is down") ? 1U : 0U;
+            count += text.contains("; lost: n") && text.ends_with(" is down") ? 1U : 0U;
         }
         std::uint64_t count = 0;
     } lost;
