@@ -95,16 +95,25 @@ enum class TargetKind : std::uint8_t {
     coordinator,    // the broker that coordinates the group `id`
     member,         // of the group `id`: `number`, or a random running one if that is 0
     members,        // of the group `id`, all of them
+    zone,           // the brokers and clients of the zone `id`, or of a random one if that is empty
+    list,           // all that its `parts` mean
 };
 struct Target {
     TargetKind kind = TargetKind::one;
-    std::uint32_t number = 0;     // node, client, member: from 1
-    bool consumer = false;        // client
-    std::uint32_t partition = 0;  // of a role: partition id
-    std::string id;               // same: a fault; coordinator, member, members: a group
-    std::string text;             // as written in the scenario, for reports
+    std::uint32_t number = 0;        // node, client, member: from 1
+    bool consumer = false;           // client
+    std::uint32_t partition = 0;     // of a role: partition id
+    std::string id;                  // same: a fault; coordinator, member, members: a group
+    std::string text;                // as written in the scenario, for reports
+    std::vector<Target> parts = {};  // list
 
     friend bool operator==(const Target&, const Target&) = default;
+};
+
+/// Machines that stand together, and tend to fail together.
+struct Zone {
+    std::string name;
+    std::vector<std::uint32_t> members;  // ascending: hosts, then the number of brokers + a client
 };
 
 constexpr bool names_members(const Target& target) {
@@ -112,7 +121,7 @@ constexpr bool names_members(const Target& target) {
 }
 constexpr bool names_clients(const Target& target) {
     return target.kind == TargetKind::clients || target.kind == TargetKind::client ||
-           names_members(target);
+           names_members(target) || (!target.parts.empty() && names_clients(target.parts.front()));
 }
 
 /// Shapes of a network partition other than explicit groups.
@@ -127,6 +136,7 @@ enum class Shape : std::uint8_t {
     halves,               // two sides of equal size, for an even number of brokers
     bridge,               // two sides, and one random broker that reaches both
     majorities_ring,      // each broker reaches a majority, each a different one
+    zone,                 // a random zone with its clients against all others
 };
 /// The blocked direction, as seen from the first group.
 enum class Direction : std::uint8_t { both, in, out };
@@ -302,7 +312,8 @@ struct Element {
     bool may_miss = false;          // scripted, but allowed to have no effect
     // The topology of a network partition.
     Shape shape = Shape::one;
-    std::vector<std::vector<Target>> groups;  // for Shape::groups
+    std::vector<std::vector<Target>>
+        groups;  // for Shape::groups; a message fault strikes between two
     Direction direction = Direction::both;
     std::uint32_t only = 0;  // message faults: bits of MessageWord; 0: all messages
 

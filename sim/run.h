@@ -56,6 +56,7 @@ struct RunOptions {
     std::size_t states_max = SIZE_MAX;         // the most states that `keep_states` keeps
     /// If the cluster stalls, plays the run again with fewer faults, for Diagnosis::needed.
     bool find_needed_faults = false;
+    bool surveys = false;  // measures all that fits the run, also without an expectation
     std::optional<Recalled> recalled;  // has no effect on a run with another trace hash
 };
 

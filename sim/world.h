@@ -10,6 +10,7 @@
 #include "reports/judge/check_counts.h"
 #include "reports/judge/trust.h"
 #include "scenarios/src/format/scenario.h"
+#include "sim/rules/measured.h"
 #include "sim/rules/violation.h"
 #include "sim/world/metrics.h"
 #include "sim/world/power_cut.h"
@@ -120,11 +121,15 @@ struct RunResult {
     bool is_excused = false;
     std::string system = {};                  // empty: the broker
     reports::CheckCounts system_probes = {};  // its own, and the events that its facts gave
+    std::vector<Measured> measured = {};      // one for each of RunConfig::expectations
+    std::int64_t origin_ns = 0;  // the start of the run phase, from which reports count the time
 
     void add_void(VoidReason kind, std::string text) {
         void_kinds.push_back(kind);
         void_reasons.push_back(std::move(text));
     }
+    /// The broken expectation that the run fails with first; nullptr: it fails otherwise, or not.
+    [[nodiscard]] const Measured* broken_expectation() const;
     [[nodiscard]] bool violates(std::string_view property) const;
     /// The names of the symptoms: "short_write_ignored", "R9.vote", "stuck", "LOST_ACKED".
     [[nodiscard]] std::vector<std::string> symptom_names() const;

@@ -6,6 +6,8 @@
 
 #include <algorithm>
 #include <bit>
+#include <ranges>
+#include <tuple>
 
 namespace broker {
 namespace {
@@ -17,6 +19,43 @@ std::size_t buckets_for(std::size_t topics) {
 }
 
 }  // namespace
+
+std::vector<std::vector<BrokerId>> spread_over_zones(const std::vector<std::uint32_t>& zones,
+                                                     std::uint32_t count) {
+    std::vector<std::vector<BrokerId>> lists(zones.size());
+    std::vector<std::uint32_t> held(zones.size());  // by broker: in how many lists it is
+    for (std::uint32_t replica = 0; replica < count; ++replica) {
+        for (std::uint32_t first = 0; first < lists.size(); ++first) {
+            std::vector<BrokerId>& list = lists[first];
+            // The next replica goes to the zone that has the fewest, and there to the idlest
+            // broker.
+            auto const cost = [&](std::uint32_t broker) {
+                auto const is_beside = [&](BrokerId id) {
+                    return zones[id.value() - 1] == zones[broker];
+                };
+                return std::tuple{std::ranges::contains(list, BrokerId{broker + 1}),
+                                  std::ranges::count_if(list, is_beside), held[broker],
+                                  (broker + zones.size() - first) % zones.size()};
+            };
+            std::uint32_t const chosen = std::ranges::min(
+                std::views::iota(0U, static_cast<std::uint32_t>(zones.size())), {}, cost);
+            list.emplace_back(chosen + 1);
+            ++held[chosen];
+        }
+    }
+    return lists;
+}
+
+std::string replicas_text(const TopicConfig& topic) {
+    std::string text;
+    for (const std::vector<BrokerId>& list : topic.replicas) {
+        for (const BrokerId& id : list) {
+            text += text.empty() ? "" : &id == list.data() ? "," : "+";
+            text += std::to_string(id.value());
+        }
+    }
+    return text;
+}
 
 Topics::Topics(std::vector<TopicConfig> topics, std::uint32_t brokers, std::vector<DiskUuid> disks,
                bool movable)
@@ -38,8 +77,12 @@ Topics::Topics(std::vector<TopicConfig> topics, std::uint32_t brokers, std::vect
             auto const id = static_cast<std::uint32_t>(partitions_.size());
             PartitionInfo info{PartitionId{id}, topic, static_cast<std::int32_t>(index), {}, {}};
             for (std::uint32_t replica = 0; replica < config.replication_factor; ++replica) {
-                info.replicas.emplace_back((id + replica) % brokers + 1);
+                info.replicas.push_back(
+                    config.replicas.empty()
+                        ? BrokerId{(id + replica) % brokers + 1}
+                        : config.replicas[index % config.replicas.size()].at(replica));
             }
+            info.first = info.replicas.front();
             std::sort(info.replicas.begin(), info.replicas.end());
             info.hosts = info.replicas;
             if (movable) {
@@ -72,7 +115,7 @@ std::optional<PartitionId> Topics::find(std::string_view topic, std::int32_t ind
 
 BrokerId Topics::preferred(PartitionId id, const std::vector<BrokerId>& voters) const {
     CHECK(!voters.empty());
-    BrokerId const first{id.value() % brokers_ + 1};
+    BrokerId const first = partition(id).first;
     auto const at = std::lower_bound(voters.begin(), voters.end(), first);
     if (at != voters.end() && *at == first) {
         return first;

@@ -29,7 +29,17 @@ struct TopicConfig {
     /// The offset of the first record in every partition, for copies of topics that keep their
     /// offsets. It must not change while the topic exists.
     Offset first_offset;
+    /// The first replicas of its partitions, each list with the preferred leader in front. The
+    /// partitions take the lists in turn. Empty: round robin over all brokers.
+    std::vector<std::vector<BrokerId>> replicas = {};
 };
+
+/// Lists of `count` replicas for TopicConfig::replicas, as evenly over the zones as their sizes
+/// allow, and with each broker in front of one (KIP-36). zones: one for each broker.
+std::vector<std::vector<BrokerId>> spread_over_zones(const std::vector<std::uint32_t>& zones,
+                                                     std::uint32_t count);
+/// "1+2,2+3"; empty without lists.
+std::string replicas_text(const TopicConfig& topic);
 
 /// One partition of a topic. Ids are dense over all topics, in order.
 struct PartitionInfo {
@@ -39,6 +49,7 @@ struct PartitionInfo {
     std::vector<BrokerId> replicas;  // ascending; the voters at the creation of the topic
     /// The brokers that hold a replica, or get one when a change of members adds them; ascending.
     std::vector<BrokerId> hosts;
+    BrokerId first = {};  // of `replicas`: the preferred leader
 };
 
 /// Every topic that exists, existed or may be created during the lifetime of a cluster; clients
@@ -47,8 +58,8 @@ struct PartitionInfo {
 /// so that no message in flight to the old topic can reach the new one (KIP-516).
 class Topics {
 public:
-    /// Spreads replicas round robin over brokers 1..brokers. Requires for every topic
-    /// 1 <= replication_factor <= brokers and at least one partition.
+    /// Places replicas on brokers 1..brokers. Requires for every topic at least one partition,
+    /// 1 <= replication_factor <= brokers, and as many different brokers in each of its lists.
     /// disks: the disks that the cluster was formed with, by broker; empty: disk n for broker n.
     /// movable: every broker may become a replica of every partition.
     Topics(std::vector<TopicConfig> topics, std::uint32_t brokers, std::vector<DiskUuid> disks = {},

@@ -134,7 +134,8 @@ void add_cluster(CLI::App& app, Words& words, DaemonConfig& config) {
         ->group(group);
     app.add_option("--topic", words.topics,
                    "NAME[:PARTITIONS[:REPLICAS[:SETTING=VALUE]..]]; topics may be appended later. "
-                   "Settings: min.insync.replicas, retention.bytes, retention.ms. Consumer groups "
+                   "Settings: min.insync.replicas, retention.bytes, retention.ms, and either "
+                   "replicas=1+2,2+3 or zones=a,a,b. Consumer groups "
                    "need the topic __consumer_offsets")
         ->required()
         ->type_name("TOPIC")

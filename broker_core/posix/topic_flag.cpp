@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <charconv>
 #include <optional>
+#include <ranges>
 
 namespace broker::posix {
 namespace {
@@ -33,12 +34,55 @@ std::string_view next_word(std::string_view& rest) {
     return word;
 }
 
+std::vector<std::string_view> words_in(std::string_view text, char separator) {
+    return {std::from_range,
+            std::views::split(text, separator) |
+                std::views::transform([](auto word) { return std::string_view{word}; })};
+}
+
+/// lists: "1+2,2+3".
+bool set_replicas(TopicConfig& topic, std::string_view lists, std::uint32_t brokers) {
+    for (std::string_view const list : words_in(lists, ',')) {
+        std::vector<BrokerId>& replicas = topic.replicas.emplace_back();
+        for (std::string_view const word : words_in(list, '+')) {
+            BrokerId const id{static_cast<std::uint32_t>(number_of(word, brokers).value_or(0))};
+            if (id == BrokerId{0} || std::ranges::contains(replicas, id)) {
+                return false;
+            }
+            replicas.push_back(id);
+        }
+        if (replicas.size() != topic.replication_factor) {
+            return false;
+        }
+    }
+    return !topic.replicas.empty();
+}
+
+/// zones: "a,a,b", a name for each broker.
+bool set_zones(TopicConfig& topic, std::string_view zones, std::uint32_t brokers) {
+    std::vector<std::string_view> const names = words_in(zones, ',');
+    if (names.size() != brokers || std::ranges::contains(names, "")) {
+        return false;
+    }
+    std::vector<std::uint32_t> numbers;
+    for (std::string_view const name : names) {
+        numbers.push_back(
+            static_cast<std::uint32_t>(std::ranges::find(names, name) - names.begin()));
+    }
+    topic.replicas = spread_over_zones(numbers, topic.replication_factor);
+    return true;
+}
+
 /// Returns whether the setting exists and its value is allowed.
-bool set(TopicConfig& topic, std::string_view setting) {
+bool set(TopicConfig& topic, std::string_view setting, std::uint32_t brokers) {
     std::size_t const equals = std::min(setting.find('='), setting.size());
     std::string_view const name = setting.substr(0, equals);
     std::string_view const value = setting.substr(std::min(equals + 1, setting.size()));
     constexpr std::uint64_t longest_ms = TopicConfig::unlimited_time.nanoseconds() / ns_per_ms;
+    if (name == "replicas" || name == "zones") {
+        return topic.replicas.empty() &&
+               (name == "zones" ? set_zones : set_replicas)(topic, value, brokers);
+    }
     std::optional<std::uint64_t> number;
     if (name == min_insync) {
         number = number_of(value, topic.replication_factor);
@@ -80,10 +124,11 @@ std::expected<TopicConfig, std::string> parse_topic(std::string_view text, std::
     }
     while (!rest.empty()) {
         std::string_view const setting = next_word(rest);
-        if (!set(topic, setting)) {
+        if (!set(topic, setting, brokers)) {
             return std::unexpected{
                 fmt::format("'{}' is none of {}=NUMBER (at most the replicas), {}=NUMBER, "
-                            "{}=NUMBER (-1: no limit)",
+                            "{}=NUMBER (-1: no limit), and either replicas=1+2,2+3 (lists of "
+                            "REPLICAS brokers) or zones=a,a,b (one for each broker)",
                             setting, min_insync, retention_bytes, retention_ms)};
         }
     }
@@ -93,6 +138,9 @@ std::expected<TopicConfig, std::string> parse_topic(std::string_view text, std::
 std::string topic_text(const TopicConfig& topic) {
     std::string text =
         fmt::format("{}:{}:{}", topic.name, topic.partitions, topic.replication_factor);
+    if (!topic.replicas.empty()) {
+        text += ":replicas=" + replicas_text(topic);
+    }
     if (topic.min_insync_replicas != 0) {
         text += fmt::format(":{}={}", min_insync, topic.min_insync_replicas);
     }

@@ -11,7 +11,8 @@ namespace broker::posix {
 
 /// brokers: of the cluster. Without numbers a topic has one partition, and one replica per broker,
 /// at most three. The settings have Kafka's names and units: min.insync.replicas, retention.bytes,
-/// retention.ms. The error says what is allowed.
+/// retention.ms. `replicas` lists the brokers of its partitions, and `zones` spreads them. The
+/// error says what is allowed.
 std::expected<TopicConfig, std::string> parse_topic(std::string_view text, std::uint32_t brokers);
 
 /// The same topic in these words, with all its numbers. Retention is rounded up to milliseconds.

@@ -111,7 +111,8 @@ std::vector<std::string> topic_labels(const Topics& topics) {
     std::vector<std::string> labels;
     for (const TopicConfig& topic : topics.topics()) {
         labels.push_back(
-            fmt::format("{}:{}:{}", topic.name, topic.partitions, topic.replication_factor));
+            fmt::format("{}:{}:{}{}{}", topic.name, topic.partitions, topic.replication_factor,
+                        topic.replicas.empty() ? "" : ":replicas=", replicas_text(topic)));
     }
     return labels;
 }

@@ -67,7 +67,7 @@ struct Manifest : Recorded {
     friend bool operator==(const Manifest&, const Manifest&) = default;
 };
 
-/// "orders:3:2" for each topic: its name, partitions and replicas.
+/// "orders:3:2" for each topic: its name, partitions and replicas, and their lists if it has some.
 std::vector<std::string> topic_labels(const Topics& topics);
 
 /// Whether the text is a manifest of the version that this broker writes.

@@ -32,8 +32,14 @@ PLACES = {
     "arm": "The trigger of a fault in `faults.script` that waits for work in flight.",
     "faults.random.KIND": "`faults.random` has one such object for each [kind](faults.md) that is "
                           "to happen repeatedly.",
+    "expect.that[]": "One [expectation](../how-to/state-expectations.md). It has exactly one of "
+                     "the first four keys.",
     "distribution": 'An object in place of a value, such as `{"uniform": ["1ms", "5ms"]}`.',
     "exponential": "The value of `exponential` in a distribution."}
+
+MEASUREMENTS = """A [condition](../how-to/state-expectations.md) compares one of these with a value.
+A *state* has a value at each moment, a *total* grows from the start of its window, and a *summary*
+is known only `at_end`. The name of an event or a probe is the total of its occurrences."""
 
 KNOBS = """# Knobs
 
@@ -76,7 +82,7 @@ The tables give the keys that each kind accepts besides its
 - *random*: the key that says how often the kind strikes in `faults.random`: `every`, or a
   `probability` per message. A kind without one works only in `faults.script`."""
 
-EVENTS = """# Events and probes
+EVENTS = """# Events, probes and measurements
 
 A *probe* is a named counter that proves that the broker got into a situation. A scenario can
 require one in `expect.reaches` or `expect.sometimes`. The trigger `when` of a fault waits for a
@@ -170,8 +176,9 @@ def knobs_page(tables: Tables) -> Iterator[str]:
 
 
 def fault_row(row: Row) -> list[str]:
-    keys = [f"`{key}`" for key, accepted in (("for", row["lasts"]), ("topology", row["topology"]),
-                                             ("only", row["only"])) if accepted]
+    keys = [f"`{key}`" for key, accepted in (
+        ("for", row["lasts"]), ("topology", row["topology"] or row["target"] == "links"),
+        ("only", row["only"])) if accepted]
     keys += [f"**`args.{one['key']}`**" if one["required"] else f"`args.{one['key']}`"
              for one in row["args"]]
     return [f"`{row['name']}`", prose(row["text"]), row["target"].replace("none", ""),
@@ -205,6 +212,15 @@ def faults_page(tables: Tables) -> Iterator[str]:
 
 def events_page(tables: Tables) -> Iterator[str]:
     yield EVENTS
+    yield "## Measurements"
+    yield MEASUREMENTS
+    subjects = ["", "partition", "group", "broker"]
+    units = ["number", "time", "size", "rate", "percentage", "brokers"]
+    kinds = ["state", "total", "summary"]
+    yield table(["name", "of a", "is a", "meaning"],
+                ([f"`{row['name']}`", subjects[row["of"]],
+                  f"{kinds[row['kind']]}: {units[row['unit']]}", prose(row["text"])]
+                 for row in tables["measurements"]))
     for name in ("events", "probes"):
         yield f"## {name.capitalize()}"
         yield table(["name", "meaning"],

@@ -5,6 +5,7 @@
 #include "broker_core/posix/machine_tuning.h"
 #include "faults/fault_type.h"
 #include "reports/terms/rules.h"
+#include "scenarios/src/format/condition.h"
 #include "scenarios/src/format/keys.h"
 #include "scenarios/src/format/knobs.h"
 #include "scenarios/src/format/properties.h"
@@ -126,6 +127,13 @@ json all_tables() {
     }
     for (std::string_view const name : broker::probe_names) {
         tables["probes"].push_back({{"name", name}, {"text", meaning_of_event(name)}});
+    }
+    for (const MeasureRow& row : measure_table()) {
+        tables["measurements"].push_back({{"name", row.name},
+                                          {"text", row.text},
+                                          {"of", row.of},
+                                          {"unit", row.unit},
+                                          {"kind", row.kind}});
     }
     for (const CodeRow& row : code_table()) {
         tables["diagnostics"].push_back({{"code", row.code}, {"title", row.title}});

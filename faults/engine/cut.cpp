@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <bit>
+#include <ranges>
 
 namespace brokersim {
 namespace {
@@ -10,12 +11,10 @@ namespace {
 using Group = std::vector<std::uint32_t>;
 
 std::vector<std::uint32_t> others(const FaultScene& scene, const Group& side) {
-    Group rest;
-    for (std::uint32_t host = 0; host < scene.cluster.brokers(); ++host) {
-        if (std::find(side.begin(), side.end(), host) == side.end()) {
-            rest.push_back(host);
-        }
-    }
+    Group rest = scene.element.shape == Shape::zone
+                     ? scene.targets.in_zones()
+                     : Group{std::from_range, std::views::iota(0U, scene.cluster.brokers())};
+    std::erase_if(rest, [&](std::uint32_t member) { return std::ranges::contains(side, member); });
     return rest;
 }
 
@@ -51,22 +50,15 @@ std::vector<Group> draw_listed_groups(FaultScene& scene) {
                 groups[*rest_at].push_back(host);
             }
         }
-    }
-    return groups;
-}
-
-/// Like draw_listed_groups(), but draws again if a group is empty, as when the target `one` picks
-/// the only member of another group.
-std::vector<Group> listed_groups(FaultScene& scene) {
-    constexpr int draws_max = 64;
-    std::vector<Group> first = draw_listed_groups(scene);
-    std::vector<Group> groups = first;
-    for (int draws = 1;
-         std::ranges::any_of(groups, [](const Group& group) { return group.empty(); }); ++draws) {
-        if (draws == draws_max) {
-            return first;
+        // Clients stand somewhere only if a zone is cut off.
+        auto const is_zone = [](const Target& one) { return one.kind == TargetKind::zone; };
+        if (std::ranges::any_of(scene.element.groups | std::views::join, is_zone)) {
+            for (std::uint32_t const member : scene.targets.in_zones()) {
+                if (member >= scene.cluster.brokers() && !named[member]) {
+                    groups[*rest_at].push_back(member);
+                }
+            }
         }
-        groups = draw_listed_groups(scene);
     }
     return groups;
 }
@@ -102,6 +94,8 @@ Group side_of(FaultScene& scene) {
         case Shape::leader:
         case Shape::leader_with_clients:
             return drawn_leader(scene);
+        case Shape::zone:
+            return scene.targets.members({.kind = TargetKind::zone});
         case Shape::bridge:
         case Shape::majorities_ring:
         case Shape::groups:
@@ -153,6 +147,20 @@ std::vector<Group> groups_of(FaultScene& scene) {
 }
 
 }  // namespace
+
+std::vector<Group> listed_groups(FaultScene& scene) {
+    constexpr int draws_max = 64;
+    std::vector<Group> first = draw_listed_groups(scene);
+    std::vector<Group> groups = first;
+    for (int draws = 1;
+         std::ranges::any_of(groups, [](const Group& group) { return group.empty(); }); ++draws) {
+        if (draws == draws_max) {
+            return first;
+        }
+        groups = draw_listed_groups(scene);
+    }
+    return groups;
+}
 
 std::vector<std::uint32_t> Cut::cut_off(std::uint32_t brokers) const {
     // By host: bit mask of the hosts that it is cut from.

@@ -16,6 +16,10 @@ using Pairs = std::vector<std::pair<std::uint32_t, std::uint32_t>>;  // from, to
 std::uint32_t largest_group(const ClusterView& cluster, const VirtualNetwork& network,
                             const std::vector<std::uint32_t>& without, const Pairs& cut);
 
+/// The members of each of the fault's listed groups; empty if a target matches none. Draws again if
+/// a group is empty, as when the target `one` picks the only member of another group.
+std::vector<std::vector<std::uint32_t>> listed_groups(FaultScene& scene);
+
 class Cut {
 public:
     /// Chooses the links to cut, from the groups or the shape that the fault names; false if no

@@ -78,7 +78,11 @@ std::string exceeded_limit(const FaultLimits& limits, const FaultReach& reach,
 }  // namespace
 
 FaultEngine::FaultEngine(const RunConfig& config, Scheduler& scheduler, Trace& trace)
-    : seed_{config.seed}, limits_{config.limits}, scheduler_{scheduler}, trace_{trace} {
+    : seed_{config.seed},
+      limits_{config.limits},
+      zones_{config.zones},
+      scheduler_{scheduler},
+      trace_{trace} {
     states_.reserve(config.plan.size());
     for (Element element : config.plan) {
         if (Duration const age = element[arg::age]; age > Duration{}) {
@@ -109,6 +113,7 @@ void FaultEngine::begin() {
 
 void FaultEngine::end(const std::vector<bool>& behind) {
     running_ = false;
+    ended_ = scheduler_.now();
     watchers_.remove_armed();
     for (std::uint32_t i = 0; i < states_.size(); ++i) {
         ElementState& state = states_[i];
@@ -194,6 +199,9 @@ void FaultEngine::look(std::uint32_t host) {
 bool FaultEngine::try_armed(std::uint32_t element, std::uint32_t host) {
     ElementState& state = states_[element];
     const Trigger& armed = state.element.trigger;
+    if (armed.kind == Trigger::Kind::arm && !armed.awaits_at(scheduler_.now() - began_)) {
+        return false;
+    }
     if (armed.counts_operations() &&
         io_count(armed, reach_->cluster, host) < state.io_before[host] + armed.nth) {
         return false;
@@ -267,6 +275,7 @@ void FaultEngine::trigger(std::uint32_t element) {
     if (what.kind->name == "heal") {
         state.fired_at = scheduler_.now();
         state.fate = ElementFate::fired;
+        state.ended_at = state.fired_at;
         if (heal(what.text(arg::fault))) {
             mark_effective(element);
         }
@@ -400,12 +409,16 @@ void FaultEngine::deactivate(std::uint32_t element) {
 
 void FaultEngine::end_at_once(std::uint32_t element) {
     states_[element].done = true;
+    states_[element].ended_at = scheduler_.now();
     if (trace_.observer() != nullptr) {
         trace_.observer()->on_instant_fault(element);
     }
 }
 
 void FaultEngine::on_leader(std::uint32_t host, std::uint32_t partition) {
+    elections_.resize(std::max<std::size_t>(elections_.size(), partition + 1));
+    ++elections_[partition];
+    ++all_elections_;
     // Only the latest leadership transfer gets credit for the new leader: a leader accepts a
     // transfer only after abandoning the previous one.
     std::optional<std::uint32_t> latest;
@@ -451,6 +464,7 @@ void FaultEngine::finish(std::uint32_t element, Told told) {
     watchers_.remove(element);
     deactivate(element);
     state.done = true;
+    state.ended_at = scheduler_.now();
     tell("fault_ended", state.hosts.empty() ? 0 : state.hosts.front(), 1, state.element.id);
 }
 

@@ -37,6 +37,7 @@ struct ElementState {
     broker::Random random;  // one stream per fault, so that removing a fault changes no other
     ElementFate fate = ElementFate::scheduled;
     Time fired_at;
+    Time ended_at = Time::never();
     Time effective_at;                 // when it first took effect
     std::vector<std::uint32_t> hosts;  // the hosts that its target resolved to, 0-based
     /// By host: the count of disk operations when the fault began to wait for its trigger
@@ -67,7 +68,10 @@ public:
     /// Schedules the faults of the plan, at the start of the run phase.
     void begin();
     /// Shifts the time windows in which triggers accept events by `by`. For runs on real brokers.
-    void postpone(Duration by) { began_ = began_ + by; }
+    void postpone(Duration by) { began_ = running_ ? began_ + by : began_; }
+    /// The start and the end of the run phase; Time::never() before them.
+    [[nodiscard]] Time began() const { return began_; }
+    [[nodiscard]] Time ended() const { return ended_; }
     /// Ends the active faults, and cancels the pending ones. behind: for each host, whether it
     /// stays unhealed; empty if all heal. The end of a fault that hit only unhealed hosts is not
     /// reported.
@@ -79,8 +83,20 @@ public:
     void on_end(std::uint32_t element);
     /// Schedules `work` once the event of the trigger has happened often enough in the run phase.
     /// random: for the trigger's target. Both must stay where they are.
-    void listen(const Trigger& trigger, broker::Random& random, const Work& work) {
+    /// Returns the number of the listener.
+    std::size_t listen(const Trigger& trigger, broker::Random& random, const Work& work) {
         listeners_.push_back({&trigger, &random, work});
+        return listeners_.size() - 1;
+    }
+    /// How often its event has happened.
+    [[nodiscard]] std::uint64_t heard_by(std::size_t listener) const {
+        return listeners_[listener].seen;
+    }
+    /// The calls of on_leader() so far; without a partition, those for all.
+    [[nodiscard]] std::uint64_t elections(std::optional<std::uint32_t> partition) const {
+        return !partition                       ? all_elections_
+               : *partition < elections_.size() ? elections_[*partition]
+                                                : 0;
     }
     /// Tells the triggers that a named event happened `times` times on a host (0-based). of: the id
     /// of the fault or workload step that it is about. partition: set if the event concerns one
@@ -137,7 +153,8 @@ private:
                 reach_->members,
                 random,
                 [this](const std::string& id) { return resolved(id); },
-                source};
+                source,
+                zones_};
     }
     void settle(const FaultScene& scene);
     /// Ends the active fault with this id, or all if `id` is empty. Returns whether any was ended.
@@ -146,12 +163,16 @@ private:
 
     std::uint64_t seed_;
     FaultLimits limits_;
+    std::vector<Zone> zones_;
     std::optional<FaultReach> reach_;
     Scheduler& scheduler_;
     Trace& trace_;
     Downtimes downtimes_;
     std::vector<ElementState> states_;
-    Time began_;
+    Time began_ = Time::never();
+    Time ended_ = Time::never();
+    std::vector<std::uint64_t> elections_;  // by partition
+    std::uint64_t all_elections_ = 0;
     bool running_ = false;
     StepWatchers watchers_;
     IndexSet active_;

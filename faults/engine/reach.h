@@ -139,6 +139,23 @@ public:
         std::uint32_t /*partition*/) const {
         unsupported();
     }
+
+    // Only conditions ask these.
+    /// The in-sync replicas, as the leader reports them; none without a leader.
+    [[nodiscard]] virtual std::vector<std::uint32_t> in_sync_of(std::uint32_t /*partition*/) const {
+        unsupported();
+    }
+    /// The last index in the host's log; nullopt if it does not serve the partition.
+    [[nodiscard]] virtual std::optional<std::uint64_t> log_end(std::uint32_t /*host*/,
+                                                               std::uint32_t /*partition*/) const {
+        unsupported();
+    }
+    /// A number of Process::show_state(); nullopt if the host shows none of that name now.
+    [[nodiscard]] virtual std::optional<std::int64_t> shown_by(std::uint32_t /*host*/,
+                                                               std::string_view /*name*/) const {
+        unsupported();
+    }
+
     [[nodiscard]] virtual broker::Duration largest_election_timeout() const = 0;
 };
 

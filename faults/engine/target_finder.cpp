@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <numeric>
+#include <set>
 
 namespace brokersim {
 
@@ -21,6 +22,14 @@ std::vector<std::uint32_t> TargetFinder::draw_some(std::uint32_t count) const {
     }
     std::sort(drawn.begin(), drawn.end());
     return drawn;
+}
+
+std::vector<std::uint32_t> TargetFinder::in_zones() const {
+    std::vector<std::uint32_t> all;
+    for (const Zone& zone : zones_) {
+        all.append_range(zone.members);
+    }
+    return all;
 }
 
 std::vector<std::uint32_t> TargetFinder::draw_order() const {
@@ -127,6 +136,11 @@ std::vector<std::uint32_t> TargetFinder::hosts(const Target& target) const {
                 hosts.push_back(*host);
             }
             break;
+        case TargetKind::zone:
+        case TargetKind::list:
+            hosts = members(target);
+            std::erase_if(hosts, [=](std::uint32_t member) { return member >= brokers; });
+            break;
         case TargetKind::clients:
         case TargetKind::client:
         case TargetKind::member:
@@ -139,7 +153,7 @@ std::vector<std::uint32_t> TargetFinder::hosts(const Target& target) const {
 
 std::vector<std::uint32_t> TargetFinder::candidates(const Target& target) const {
     using enum TargetKind;
-    if (target.kind == one) {
+    if (target.kind == one || (target.kind == zone && target.id.empty())) {
         std::vector<std::uint32_t> any(cluster_.brokers());
         std::iota(any.begin(), any.end(), 0U);
         return any;
@@ -155,6 +169,24 @@ std::vector<std::uint32_t> TargetFinder::candidates(const Target& target) const 
 
 std::vector<std::uint32_t> TargetFinder::members(const Target& target) const {
     std::vector<std::uint32_t> members;
+    if (target.kind == TargetKind::zone) {
+        auto const zone =
+            target.id.empty() && !zones_.empty()
+                ? zones_.begin() + static_cast<std::ptrdiff_t>(random_.below(zones_.size()))
+                : std::ranges::find(zones_, target.id, &Zone::name);
+        return zone == zones_.end() ? members : zone->members;
+    }
+    if (target.kind == TargetKind::list) {
+        std::set<std::uint32_t> all;
+        for (const Target& part : target.parts) {
+            std::vector<std::uint32_t> const more = this->members(part);
+            if (more.empty()) {
+                return {};  // the role may be vacant only briefly
+            }
+            all.insert_range(more);
+        }
+        return {all.begin(), all.end()};
+    }
     if (target.kind == TargetKind::clients) {
         members.resize(clients_.count());
         std::iota(members.begin(), members.end(), cluster_.brokers());

@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <functional>
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -19,13 +20,14 @@ public:
     /// source: the host whose event triggered the fault. groups: nullptr if the run has none.
     TargetFinder(const ClusterView& cluster, const ClientControl& clients,
                  const MemberControl* groups, broker::Random& random, Resolved resolved,
-                 std::optional<std::uint32_t> source = {})
+                 std::optional<std::uint32_t> source = {}, std::span<const Zone> zones = {})
         : cluster_{cluster},
           clients_{clients},
           groups_{groups},
           random_{random},
           resolved_{std::move(resolved)},
-          source_{source} {}
+          source_{source},
+          zones_{zones} {}
 
     /// The 0-based hosts that the target means now; empty if no host fits.
     [[nodiscard]] std::vector<std::uint32_t> hosts(const Target& target) const;
@@ -40,6 +42,8 @@ public:
     /// Picks `count` random hosts, in ascending order, among those whose broker has not failed
     /// through a bug.
     [[nodiscard]] std::vector<std::uint32_t> draw_some(std::uint32_t count) const;
+    /// Brokers and clients of all zones, as members().
+    [[nodiscard]] std::vector<std::uint32_t> in_zones() const;
     /// All hosts, in a drawn order.
     [[nodiscard]] std::vector<std::uint32_t> draw_order() const;
 
@@ -54,6 +58,7 @@ private:
     broker::Random& random_;
     Resolved resolved_;
     std::optional<std::uint32_t> source_;
+    std::span<const Zone> zones_;
 };
 
 }  // namespace brokersim

@@ -122,13 +122,13 @@ public:
     }
 };
 
-/// A bit mask of the hosts; an empty list means all brokers.
-std::uint32_t mask_of(const std::vector<std::uint32_t>& hosts) {
-    std::uint32_t mask = 0;
-    for (std::uint32_t const host : hosts) {
-        mask |= 1U << host;
+/// A bit mask of the members of the network; an empty list means all.
+std::uint64_t mask_of(const std::vector<std::uint32_t>& members) {
+    std::uint64_t mask = 0;
+    for (std::uint32_t const member : members) {
+        mask |= member_bit(member);
     }
-    return hosts.empty() ? UINT32_MAX : mask;
+    return members.empty() ? UINT64_MAX : mask;
 }
 
 class OnMessages final : public ActiveFault {
@@ -141,6 +141,14 @@ public:
         const Element& element = scene.element;
         MessageFault fault{scene.index, kind_, element[arg::probability], element[arg::by],
                            mask_of(scene.hosts)};
+        if (element.shape == Shape::groups) {
+            std::vector<std::vector<std::uint32_t>> const sides = listed_groups(scene);
+            if (sides.empty() || sides[0].empty() || sides[1].empty()) {
+                return false;
+            }
+            fault.brokers = mask_of(sides[0]);
+            fault.others = mask_of(sides[1]);
+        }
         fault.factor = element[arg::factor];
         fault.only = element.only;
         fault.bytes_per_second = element[arg::bytes_per_second];
@@ -160,6 +168,9 @@ public:
     [[nodiscard]] bool had_chance(const Element& element, std::uint64_t chances) const override {
         return chances > 0 && chances * element[arg::probability].parts_per_billion >=
                                   hits_ * arg::always.parts_per_billion;
+    }
+    [[nodiscard]] std::optional<Duration> look_again(const FaultScene& scene) override {
+        return scene.ask_again(ms * 10);  // a role among its groups was vacant
     }
 
 private:

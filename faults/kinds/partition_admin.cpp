@@ -9,6 +9,11 @@
 namespace brokersim {
 namespace arg {
 
+constexpr auto with =
+    Argument<std::uint32_t>{"with", "the broker that takes its place; any: a random one"}
+        .as(ValueType::word)
+        .of("any n1 n2 n3 n4 n5 n6 n7 n8 n9")
+        .omitted_if_default();
 constexpr auto asks_early =
     Argument<bool>{"asks_early",
                    "whether to ask even a leader that has not committed an entry in its term"}
@@ -46,6 +51,7 @@ enum class Ask : std::uint8_t {
     promote,
     replace_voter,
     joint_change,
+    move,
     delete_records,
 };
 
@@ -179,6 +185,9 @@ std::optional<broker::ChangeMembers> change_of_one(FaultScene& scene, Ask kind,
     if (kind == Ask::replace_voter) {
         Hosts replacements = roles.outside();
         std::ranges::copy(roles.learners(), std::back_inserter(replacements));
+        std::erase_if(replacements, [&](std::uint32_t one) {
+            return scene[arg::with] != 0 && scene[arg::with] != one + 1;
+        });
         if (replacements.empty()) {
             return std::nullopt;
         }
@@ -238,6 +247,17 @@ std::optional<broker::ChangeMembers> drawn_roles(FaultScene& scene, const View& 
     return change.voters.empty() || is_same ? std::nullopt : std::optional{change};
 }
 
+/// Makes the brokers of the target the voters.
+std::optional<broker::ChangeMembers> named_voters(FaultScene& scene, const View& view) {
+    broker::ChangeMembers change;
+    scene.hosts = scene.targets.hosts(scene.element.target);
+    for (std::uint32_t const host : scene.hosts) {
+        join(change.voters, scene.cluster.member(host));
+    }
+    return change.voters.empty() || change.voters == view.members.voters ? std::nullopt
+                                                                         : std::optional{change};
+}
+
 std::optional<broker::AdminRequested> compose(FaultScene& scene, Ask kind,
                                               std::uint32_t partition) {
     std::optional<View> const view = scene.cluster.partition_view(partition);
@@ -271,9 +291,10 @@ std::optional<broker::AdminRequested> compose(FaultScene& scene, Ask kind,
         return request;
     }
     std::optional<broker::ChangeMembers> const change =
-        kind != Ask::joint_change ? change_of_one(scene, kind, partition, *view, roles)
-        : scene[arg::any_shape]   ? drawn_roles(scene, *view, roles)
-                                  : drawn_voters(scene, partition, *view, roles);
+        kind == Ask::move           ? named_voters(scene, *view)
+        : kind != Ask::joint_change ? change_of_one(scene, kind, partition, *view, roles)
+        : scene[arg::any_shape]     ? drawn_roles(scene, *view, roles)
+                                    : drawn_voters(scene, partition, *view, roles);
     if (!change) {
         return std::nullopt;
     }
@@ -474,6 +495,15 @@ void check_successor(WrittenFault& fault) {
     }
 }
 
+void check_replacement(WrittenFault& fault) {
+    if (std::uint32_t const number = fault[arg::with]; number > 0) {
+        check_target_exists(
+            fault.m,
+            {.kind = TargetKind::node, .number = number, .text = "n" + std::to_string(number)},
+            fault.at + "/args/with");
+    }
+}
+
 void ask_once(LiveFit& fit) {
     if (fit.element[arg::then] != AfterMove::wait) {
         fit.impossible = {"then", "the administrator of a live run asks only once"};
@@ -546,11 +576,18 @@ std::vector<FaultType> partition_admin_kinds() {
                {.name = "replace_voter",
                 .text = "another broker replaces this voter of a partition in one change",
                 .traits = {asks_leader, uses_admin, changes_voters, moves_replicas},
-                .args = {arg::asks_early, arg::then, arg::then_after, arg::partition},
+                .args = {arg::asks_early, arg::then, arg::then_after, arg::partition, arg::with},
                 .swarm = {20, 80},
                 .draw = draw_reassignment,
                 .prepare = prepare_to_join<replace_voter>,
+                .check = check_replacement,
                 .unfit = one_at_a_time}),
+        asking(move, {.name = "reassign",
+                      .text = "a partition moves to these brokers, and from all others",
+                      .traits = {asks_leader, uses_admin, changes_voters, moves_replicas},
+                      .placement = Placement::never,
+                      .args = {arg::then, arg::then_after, arg::partition},
+                      .unfit = one_at_a_time}),
         asking(joint_change, {.name = "joint_change",
                               .text = "a random set of brokers becomes the voters, in one change",
                               .target = TargetUse::none,

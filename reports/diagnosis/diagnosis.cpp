@@ -383,9 +383,11 @@ private:
     Diagnosis finish() {
         found_.node = failure_.node;
         found_.partition = partition();
-        std::ranges::stable_partition(found_.messages, [this](auto message) {
-            return timeline_.messages[message].partition == found_.partition;
-        });
+        // An excerpt lacks the stations of later messages, so those stay behind.
+        std::ranges::stable_partition(
+            found_.messages | std::views::take(explained_messages_max), [this](auto message) {
+                return timeline_.messages[message].partition == found_.partition;
+            });
         std::string& text = found_.circumstances;
         text = failure_.node == 0 || failure_.event == 0 ? "" : step_words();
         const Fault* const last =

@@ -29,7 +29,7 @@ std::string rung_line(const Ladder& ladder, const Rung& rung) {
                                  return one.change == Change::sent && one.event <= rung.event;
                              }));
     }
-    return fmt::format(ladder_line, rung.event, seconds_text(rung.time_ns),
+    return fmt::format(ladder_line, rung.event, ladder.timeline.time_text(rung.time_ns),
                        ladder.timeline.place_of(rung), name_of(rung.change), words);
 }
 
@@ -280,7 +280,7 @@ std::string changes_before_failure(const Timeline& timeline) {
          last_changes({timeline.moments.data(), broken + 1}, 0, UINT64_MAX, rows_max).first) {
         std::string const words = timeline.words_of(moment);
         broker::append_text(
-            text, "{:>14}  {:<3} {}\n", seconds_text(moment.time_ns),
+            text, "{:>14}  {:<3} {}\n", timeline.time_text(moment.time_ns),
             timeline.place_of({.node = moment.node}),
             moment.change == Change::violation ? words.substr(0, words.find(':')) : words);
     }
@@ -297,8 +297,8 @@ std::string explain_text(const Timeline& timeline, const Diagnosis& diagnosis) {
                 ? ""
                 : "\nthe steps that led to it, the latest first, and what was rare in each\n";
     for (const Cause& cause : diagnosis.causes | std::views::reverse) {
-        broker::append_text(text, "  {:>8}  {:>12}  {}\n", cause.event, seconds_text(cause.time_ns),
-                            cause.what);
+        broker::append_text(text, "  {:>8}  {:>12}  {}\n", cause.event,
+                            timeline.time_text(cause.time_ns), cause.what);
         for (const std::string& detail : cause.details) {
             broker::append_text(text, "{:14}{}\n", "", detail);
         }
@@ -333,7 +333,7 @@ std::string explain_text(const Timeline& timeline, const Diagnosis& diagnosis) {
     text += skipped == 0 ? "" : fmt::format("  ({} earlier changes omitted)\n", skipped);
     for (const Moment& moment : changes) {
         broker::append_text(text, "  {:>8}  {:>12}  {:<11} {}\n", moment.event,
-                            seconds_text(moment.time_ns), timeline.place_of(moment),
+                            timeline.time_text(moment.time_ns), timeline.place_of(moment),
                             timeline.words_of(moment));
     }
     return text;

@@ -56,9 +56,9 @@ std::string futures_table(const FutureCurve& curve) {
     for (std::size_t i = 0; i < curve.points.size(); ++i) {
         const FuturesAfter& point = curve.points[i];
         std::string const bar(point.percent() / percent_per_sign, '#');
-        text +=
-            fmt::format("{:>11}  {:>12}  {:>7} %  {}{}\n", point.event, seconds_text(point.time_ns),
-                        point.percent(), bar, i == curve.step && i > 0 ? "  <-- here" : "");
+        text += fmt::format("{:>11}  {:>12}  {:>7} %  {}{}\n", point.event,
+                            seconds_text(point.time_ns - curve.origin_ns), point.percent(), bar,
+                            i == curve.step && i > 0 ? "  <-- here" : "");
     }
     return text;
 }

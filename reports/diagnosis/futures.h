@@ -35,6 +35,7 @@ struct FutureCurve {
     std::string deciding_lines;
     std::uint64_t unjudged = 0;  // continuations that hung or crashed, and are left out of `points`
     bool is_stopped = false;     // a signal interrupted the search, so points are missing
+    std::int64_t origin_ns = 0;  // the start of the run phase
 };
 
 /// A text table with a row and a bar for the failure rate at each point of the curve.

@@ -80,7 +80,7 @@ std::string step_words(const Timeline& timeline, const GroupStep& step,
 
 struct Row {
     std::uint64_t event;
-    std::int64_t time_ns;
+    std::int64_t time_ns;  // from the start of the run phase
     std::string who;
     std::string what;
     bool is_cited = false;
@@ -94,7 +94,7 @@ void append_row(std::string& text, const Row& row) {
 
 Row row_of(const Timeline& timeline, const GroupStep& step, std::optional<std::uint32_t> only) {
     return {step.event,
-            step.time_ns,
+            step.time_ns - timeline.origin_ns,
             timeline.group_clients[step.client].name,
             step_words(timeline, step, only),
             false,
@@ -130,7 +130,8 @@ std::vector<Row> cluster_rows(const Timeline& timeline, const std::string& group
         if (!is_told(moment.change)) {
             continue;
         }
-        Row row{moment.event, moment.time_ns, timeline.place_of({.node = moment.node}), ""};
+        Row row{moment.event, moment.time_ns - timeline.origin_ns,
+                timeline.place_of({.node = moment.node}), ""};
         if (is_coordinator_change(timeline, moment)) {
             bool const leads = moment.change == Change::became_leader;
             coordinator = leads ? moment.node : coordinator;

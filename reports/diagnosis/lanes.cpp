@@ -109,7 +109,7 @@ std::string lanes_text(const Timeline& timeline, const LaneFilter& filter) {
                 states += lane.state_sign();
                 faults += lane.fault_sign();
             }
-            text += fmt::format(line, moment.event, seconds_text(moment.time_ns), mark,
+            text += fmt::format(line, moment.event, timeline.time_text(moment.time_ns), mark,
                                 states + " " + faults, width,
                                 moment.term == 0 ? "" : std::to_string(moment.term), log, note);
         };

@@ -167,7 +167,13 @@ std::string Timeline::words_of(const Moment& moment) const {
 }
 
 std::string seconds_text(std::int64_t nanoseconds) {
-    return fmt::format("{}.{:06} s", nanoseconds / 1'000'000'000, nanoseconds / 1'000 % 1'000'000);
+    std::int64_t const micros = std::abs(nanoseconds / 1'000);
+    return fmt::format("{}{}.{:06} s", nanoseconds < 0 ? "-" : "", micros / 1'000'000,
+                       micros % 1'000'000);
+}
+
+std::string Timeline::time_text(std::int64_t time_ns) const {
+    return seconds_text(time_ns - origin_ns);
 }
 
 }  // namespace brokersim::reports

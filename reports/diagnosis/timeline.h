@@ -239,6 +239,7 @@ struct Timeline {
     std::vector<Moment> moments;     // ascending by event; flights and `stored` only on request
     std::optional<Excerpt> excerpt;  // none: the whole run
 
+    std::int64_t origin_ns = 0;  // the start of the run phase
     std::uint32_t brokers = 0;
     std::string run;  // the run's id, which begins message names: RUN/PRODUCER/SEQUENCE
     std::vector<Partition> partitions;
@@ -261,6 +262,8 @@ struct Timeline {
     }
     /// The first moment of this type; nullptr: there is none.
     [[nodiscard]] const Moment* first(Change change) const;
+    /// A moment as scenarios count it, from the start of the run phase.
+    [[nodiscard]] std::string time_text(std::int64_t time_ns) const;
     /// The time of the last moment.
     [[nodiscard]] std::int64_t end_ns() const {
         return moments.empty() ? 0 : moments.back().time_ns;

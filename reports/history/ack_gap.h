@@ -10,6 +10,7 @@
 
 #include <cstdint>
 #include <string>
+#include <vector>
 
 namespace brokersim::reports {
 
@@ -19,6 +20,32 @@ struct AckGap {
     std::int64_t to_ns = 0;
 
     [[nodiscard]] std::int64_t length_ns() const { return to_ns - from_ns; }
+};
+
+/// Takes the messages that wait for an acknowledgement, in the order of their times.
+class GapFinder {
+public:
+    void on_send(KeyId key, std::int64_t now_ns);
+    void on_ack(KeyId key, std::int64_t now_ns);
+    void on_failure(KeyId key, std::int64_t now_ns);
+    /// The length that the longest gap has at least, including those that still last.
+    [[nodiscard]] std::int64_t longest_at(std::int64_t now_ns) const;
+    AckGap finish(const History& history);
+
+private:
+    struct Waiting {
+        std::int64_t messages = 0;
+        std::int64_t gap_began_ns = absent;
+        /// When the first of the messages that wait now was sent, if the partition was idle before.
+        std::int64_t busy_since_ns = absent;
+    };
+
+    Waiting& of(KeyId key);
+    void note(KeyId key, std::int64_t from_ns, std::int64_t to_ns);
+
+    std::vector<Waiting> partitions_;  // by key
+    AckGap longest_;
+    KeyId key_ = no_key;  // of longest_
 };
 
 /// Requires times in the history, and the same `acks` in all sends of one process.

@@ -24,16 +24,16 @@ std::int64_t slice_length_ns(std::int64_t end_ns) {
 
 }  // namespace
 
-SendRates send_rates(const History& history, std::string_view partition) {
+SendRates send_rates(const History& history, std::string_view partition, std::int64_t origin_ns) {
     std::int64_t end_ns = 0;
     for (const History::Op& op : history.ops()) {
         end_ns = op.kind == OpKind::send ? std::max(end_ns, op.time) : end_ns;
     }
-    SendRates rates{slice_length_ns(end_ns), {}};
+    SendRates rates{slice_length_ns(end_ns - origin_ns), {}, origin_ns};
     std::vector<std::vector<std::int64_t>> latencies;         // by slice
     std::map<std::pair<KeyId, ValueId>, std::int64_t> began;  // the open sends
     for (const History::Op& op : history.ops()) {
-        if (op.kind != OpKind::send || op.count == 0 || op.time < 0) {
+        if (op.kind != OpKind::send || op.count == 0 || op.time < origin_ns) {
             continue;
         }
         std::pair const id{history.sends(op).front().key, history.sends(op).front().value};
@@ -42,7 +42,7 @@ SendRates send_rates(const History& history, std::string_view partition) {
                 began[id] = op.time;
             }
         } else if (auto const open = began.extract(id)) {
-            auto const slice = static_cast<std::size_t>(op.time / rates.slice_ns);
+            auto const slice = static_cast<std::size_t>((op.time - origin_ns) / rates.slice_ns);
             rates.slices.resize(std::max(rates.slices.size(), slice + 1));
             latencies.resize(rates.slices.size());
             if (op.type == OpType::ok) {

@@ -19,11 +19,13 @@ struct SendRates {
         std::int64_t max_latency_ns = 0;
     };
 
-    std::int64_t slice_ns = 1;  // the first slice begins at time 0
-    std::vector<Slice> slices;  // up to the last send that ended; at most 120
+    std::int64_t slice_ns = 1;
+    std::vector<Slice> slices;   // up to the last send that ended; at most 120
+    std::int64_t origin_ns = 0;  // where the first slice begins
 };
 
 /// Of the sends to one partition. Requires times in the history.
-[[nodiscard]] SendRates send_rates(const History& history, std::string_view partition);
+[[nodiscard]] SendRates send_rates(const History& history, std::string_view partition,
+                                   std::int64_t origin_ns = 0);
 
 }  // namespace brokersim::reports

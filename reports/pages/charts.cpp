@@ -65,7 +65,7 @@ void draw_broker(Chart& chart, const Timeline& timeline, std::uint32_t node) {
         std::string const title = begin.event == 0
                                       ? "not started"
                                       : fmt::format("n{} {} at {}", node, timeline.words_of(begin),
-                                                    seconds_text(begin.time_ns));
+                                                    timeline.time_text(begin.time_ns));
         constexpr std::array styles = {"down", "bare", "recovers", "follows"};
         if (kind == Span::Kind::leads) {
             chart.bar("leads", begin.time_ns, end_ns, y + 6 + std::fmod(begin.partition * row, 16),
@@ -87,7 +87,7 @@ double draw_faults(Chart& chart, const Timeline& timeline, double y) {
         if (chart.shows(fault.time_ns, until) && ++count <= shown_max) {
             chart.bar(fault.effective ? "fault" : "idle", fault.time_ns, until, y + 2, row - 4,
                       fmt::format("{}: {} {}, {} to {}{}", fault.id, fault.kind, fault.target,
-                                  seconds_text(fault.time_ns), seconds_text(until),
+                                  timeline.time_text(fault.time_ns), timeline.time_text(until),
                                   fault.effective ? "" : ", without effect"));
             y += row;
             chart.label({4, y - 2}, fault.kind.substr(0, 16), "soft");
@@ -110,7 +110,7 @@ std::string time_text(std::int64_t ns) {
 constexpr double panel = 110;  // the height of the latency, the throughput or a commit chart
 
 /// Gives each fault the first row in which its label has room. Returns where the rows end.
-double draw_fault_marks(Chart& chart, std::span<const FaultMark> faults) {
+double draw_fault_marks(Chart& chart, std::span<const FaultMark> faults, std::int64_t origin_ns) {
     constexpr std::size_t rows_max = 6;
     constexpr double row = 14;
     std::vector<double> row_ends;
@@ -125,7 +125,7 @@ double draw_fault_marks(Chart& chart, std::span<const FaultMark> faults) {
         }
         double const y = row * static_cast<double>(free - row_ends.begin() + 1);
         chart.bar("fault", fault.from_ns, fault.to_ns, y, 3,
-                  fault.label + " at " + time_text(fault.from_ns));
+                  fault.label + " at " + time_text(fault.from_ns - origin_ns));
         if (free != row_ends.end()) {
             chart.label({from, y - 2}, fault.label, "soft");
             *free =
@@ -162,8 +162,8 @@ void draw_rates(Chart& chart, const SendRates& rates, double top, double bottom)
     chart.level(bottom, "0");
     chart.label({4, top + panel / 2}, "latency");
     chart.label({4, bottom - panel / 2}, "throughput");
-    double const width = chart.x(rates.slice_ns) - gutter - 1;
-    for (std::int64_t from_ns = 0; const SendRates::Slice& slice : rates.slices) {
+    double const width = chart.x(rates.origin_ns + rates.slice_ns) - gutter - 1;
+    for (std::int64_t from_ns = rates.origin_ns; const SendRates::Slice& slice : rates.slices) {
         double const x = chart.x(std::exchange(from_ns, from_ns + rates.slice_ns));
         if (slice.acked > 0) {
             double const median = y(power_of(slice.median_latency_ns));
@@ -198,7 +198,8 @@ std::string run_chart(const Timeline& timeline, const ChartView& view) {
             continue;
         }
         auto const when = [&] {
-            return fmt::format(" at {}, event {}", seconds_text(moment.time_ns), moment.event);
+            return fmt::format(" at {}, event {}", timeline.time_text(moment.time_ns),
+                               moment.event);
         };
         double const x = chart.x(moment.time_ns);
         if (moment.change == Change::violation || moment.change == Change::phase) {
@@ -216,8 +217,8 @@ std::string run_chart(const Timeline& timeline, const ChartView& view) {
                       moment.event);
         }
     }
-    chart.label({gutter, bottom + 14}, seconds_text(view.from_ns), "soft");
-    chart.label({right_edge, bottom + 14}, seconds_text(view.to_ns), "soft end");
+    chart.label({gutter, bottom + 14}, timeline.time_text(view.from_ns), "soft");
+    chart.label({right_edge, bottom + 14}, timeline.time_text(view.to_ns), "soft end");
     return chart.svg({chart_width, bottom + 20}, "brokers and faults over virtual time");
 }
 
@@ -263,7 +264,7 @@ std::string futures_chart(const FutureCurve& curve) {
     for (std::size_t i = 0; i < line.size(); ++i) {
         const FuturesAfter& point = curve.points[i];
         std::string const when =
-            fmt::format("event {}, {}", point.event, seconds_text(point.time_ns));
+            fmt::format("event {}, {}", point.event, seconds_text(point.time_ns - curve.origin_ns));
         bool const decides = i == curve.step && i > 0;
         chart.dot(line[i], decides ? 7 : 4, fmt::format("after {}: {} %", when, point.percent()),
                   point.event);
@@ -282,9 +283,9 @@ void write_clients(Document& document, const SendRates& rates, const AckGap& gap
     if (rates.slices.empty() || gap.partition.empty()) {
         return;
     }
-    std::int64_t const end_ns = rates.slice_ns * std::ssize(rates.slices);
-    Chart chart{0, end_ns};
-    double const top = draw_fault_marks(chart, faults);
+    std::int64_t const end_ns = rates.origin_ns + rates.slice_ns * std::ssize(rates.slices);
+    Chart chart{rates.origin_ns, end_ns};
+    double const top = draw_fault_marks(chart, faults, rates.origin_ns);
     double const bottom = top + 2 * panel + 24;
     chart.bar("gap", gap.from_ns, gap.to_ns, top, bottom - top,
               "the longest time without an acknowledgement");
@@ -296,14 +297,14 @@ void write_clients(Document& document, const SendRates& rates, const AckGap& gap
     draw_rates(chart, rates, top, bottom);
     constexpr int ticks = 5;
     for (int tick = 0; tick < ticks; ++tick) {
-        chart.label({chart.x(end_ns * tick / ticks), bottom + 16}, time_text(end_ns * tick / ticks),
-                    "soft");
+        std::int64_t const at_ns = (end_ns - rates.origin_ns) * tick / ticks;
+        chart.label({chart.x(rates.origin_ns + at_ns), bottom + 16}, time_text(at_ns), "soft");
     }
     document.heading("What the producers of " + gap.partition + " felt");
     document.paragraph({"The longest time without an acknowledgement was ",
                         {Piece::Style::bold, time_text(gap.length_ns())},
                         fmt::format(", from {} on (shaded). No other partition had a longer one.",
-                                    time_text(gap.from_ns))});
+                                    time_text(gap.from_ns - rates.origin_ns))});
     document.html(
         chart.svg({chart_width, bottom + 22}, "latency and throughput over time") +
         "<p class=\"soft\">Latency runs from a send to its acknowledgement. Dark: the "

@@ -44,11 +44,12 @@ void write_head(Document& document, const RunPage& page) {
         document.paragraph({{Piece::Style::link, "Back to its campaign", page.campaign}});
     }
     if (const Moment* const broken = page.timeline.first(Change::violation)) {
-        document.fact("First broken rule,",
-                      {{Piece::Style::link,
-                        fmt::format("event {}, {}", broken->event, seconds_text(broken->time_ns)),
-                        fmt::format("#event={}", broken->event)},
-                       ": " + page.timeline.texts[broken->item]});
+        document.fact(
+            "First broken rule,",
+            {{Piece::Style::link,
+              fmt::format("event {}, {}", broken->event, page.timeline.time_text(broken->time_ns)),
+              fmt::format("#event={}", broken->event)},
+             ": " + page.timeline.texts[broken->item]});
     } else if (!repro.summary.empty()) {
         document.paragraph({repro.summary});
     }

@@ -100,7 +100,10 @@ public:
             focus_.message ? place_of_message(*focus_.message) : -1, focus_.partition,
             Columns<Event>{events_}
                 .add_steps("number", &Event::first)
-                .add_steps("time", [](const Event& event) { return event.second / 1'000; })
+                .add_steps("time",
+                           [this](const Event& event) {
+                               return (event.second - timeline_.origin_ns) / 1'000;
+                           })
                 .json(),
             moments_json(),
             Columns<TracedMessage>{messages}

@@ -65,8 +65,8 @@ std::string shiviz_log(const Timeline& timeline, const std::vector<std::uint32_t
                 counts += fmt::format("{}\"{}\":{}", counts.empty() ? "" : ", ", of, count);
             }
             text += fmt::format("{} {} event {} at {}\n{} {{{}}}\n", timeline.message_text(message),
-                                name_of(moment.change), moment.event, seconds_text(moment.time_ns),
-                                host, counts);
+                                name_of(moment.change), moment.event,
+                                timeline.time_text(moment.time_ns), host, counts);
         }
     }
     return text;

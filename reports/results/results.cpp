@@ -100,6 +100,40 @@ void counts_member(StoredMembers& json, const char* key, CheckCounts& checks) {
     }
 }
 
+void members(StoredMembers& json, ShareSums& share) {
+    json.required("that", share.that);
+    json.required("at_least_ppb", share.at_least_ppb);
+    json.required("seeds_min", share.seeds_min);
+    json.required("seeds", share.seeds);
+    json.required("held", share.held);
+    json.hex("missed_in", share.missed_in, seed_text);
+}
+
+std::string ShareSums::breach() const {
+    if (seeds < seeds_min || held * 1'000'000'000 >= seeds * at_least_ppb) {
+        return "";
+    }
+    return fmt::format("{} held in {} of {} seeds, and must in {} %; seed {} missed it", that, held,
+                       seeds, static_cast<double>(at_least_ppb) / 1e7, seed_text(missed_in));
+}
+
+namespace {
+
+void add_shares(std::vector<ShareSums>& sums, const std::vector<ShareSums>& more) {
+    for (const ShareSums& one : more) {
+        if (auto const sum = std::ranges::find(sums, one.that, &ShareSums::that);
+            sum == sums.end()) {
+            sums.push_back(one);
+        } else {
+            sum->missed_in = sum->held < sum->seeds ? sum->missed_in : one.missed_in;
+            sum->seeds += one.seeds;
+            sum->held += one.held;
+        }
+    }
+}
+
+}  // namespace
+
 void members(StoredMembers& json, SeedResult& seed) {
     json.required("scenario", seed.scenario);
     json.required("scenario_hash", seed.scenario_hash);
@@ -134,6 +168,7 @@ void members(StoredMembers& json, SeedResult& seed) {
     json.required("probes", seed.probes);
     counts_member(json, "checks", seed.checks);
     json.optional("sometimes", seed.sometimes);
+    json.sparse_list("shares", seed.shares);
 }
 
 std::string to_json(const SeedResult& result, bool wall) {
@@ -197,6 +232,7 @@ void ChunkResult::add(const SeedResult& seed) {
     }
     add_checks(checks, seed.checks);
     add_all(sometimes, seed.sometimes);
+    add_shares(shares, seed.shares);
 }
 
 void ChunkResult::add(const ChunkResult& more) {
@@ -219,6 +255,7 @@ void ChunkResult::add(const ChunkResult& more) {
     }
     add_checks(checks, more.checks);
     add_all(sometimes, more.sometimes);
+    add_shares(shares, more.shares);
 }
 
 bool ChunkResult::is_canary(const Manifest& manifest) const {
@@ -255,6 +292,7 @@ void members(StoredMembers& json, ChunkResult& chunk) {
     json.sparse("probe_seeds", chunk.probe_seeds);
     counts_member(json, "checks", chunk.checks);
     json.optional("sometimes", chunk.sometimes);
+    json.sparse_list("shares", chunk.shares);
 }
 
 std::string to_json(const ChunkResult& result, bool wall) {

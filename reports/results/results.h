@@ -34,6 +34,19 @@ struct FaultTally {
     friend bool operator==(const FaultTally&, const FaultTally&) = default;
 };
 
+/// An expectation that must hold in a share of the seeds, summed over some.
+struct ShareSums {
+    std::string that;
+    std::uint64_t at_least_ppb = 0;
+    std::uint64_t seeds_min = 0;  // fewer do not judge it
+    std::uint64_t seeds = 0;
+    std::uint64_t held = 0;
+    std::uint64_t missed_in = 0;  // one seed in which it did not hold, if `held` is below `seeds`
+
+    /// Why it is broken; empty if it is not.
+    [[nodiscard]] std::string breach() const;
+};
+
 /// The result of a seed that is written to the result file.
 struct SeedResult {
     std::string scenario;
@@ -72,6 +85,7 @@ struct SeedResult {
     std::int64_t cpu_ns = 0;         // 0: not measured
     std::uint64_t lost_legally = 0;  // messages whose loss the settings or the damage excuse
     bool is_excused = false;         // RunResult::is_excused
+    std::vector<ShareSums> shares = {};
 };
 /// Whether the run was cut off by its time limit; another run of the same seed might finish.
 [[nodiscard]] inline bool is_cut_off(const SeedResult& seed) {
@@ -129,6 +143,7 @@ struct ChunkResult {
     std::vector<std::uint64_t> probe_seeds = {};
     std::uint64_t lost_legally = 0;
     std::uint64_t excused = 0;  // seeds with SeedResult::is_excused
+    std::vector<ShareSums> shares = {};
 
     void add(const SeedResult& seed);
     /// Leaves the scenario, the number and `fold` as they are. A probe whose seeds `more` has not

@@ -100,6 +100,13 @@ public:
             refuse(item.wrong_);
         }
     }
+    /// The same, and it is written only if it has an item.
+    template <class Struct>
+    void sparse_list(const char* key, std::vector<Struct>& values) {
+        if (is_reading() ? in_->contains(key) : !values.empty()) {
+            list(key, values);
+        }
+    }
     /// A struct that may be missing.
     template <class Struct>
     void nested(const char* key, std::optional<Struct>& value) {

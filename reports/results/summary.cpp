@@ -99,6 +99,11 @@ void add_chunks(const Merge& merge, Summary& summary) {
         summary.scenarios[part.scenario].add(part);
         if (!part.is_searched()) {
             summary.sampled.add(part);
+            for (const ShareSums& share : part.shares) {
+                if (std::string const breach = share.breach(); !breach.empty()) {
+                    summary.broken_shares.push_back(part.scenario + ": " + breach);
+                }
+            }
             if (part.excused > 0) {
                 summary.excused.insert(part.scenario);
             }
@@ -249,6 +254,7 @@ std::vector<std::string> Summary::gaps_in_proof() const {
         gaps.push_back(fmt::format("{} of {} seeds were void, {} inconclusive", total.voided,
                                    total.seeds, total.inconclusive));
     }
+    gaps.append_range(broken_shares);
     for (const std::string& never : never_reached) {
         gaps.push_back("never reached: " + never);
     }

@@ -73,6 +73,7 @@ struct Summary {
     std::vector<std::string> weak_faults;  // kinds of fault that rarely took effect
     std::string not_simulated;             // text, set by the caller
     std::vector<std::string> probes_missed;
+    std::vector<std::string> broken_shares;  // ShareSums::breach() of each, with its scenario
     /// Probes that a scenario requires (`sometimes`) but no seed reached.
     std::vector<std::string> never_reached;
     std::uint64_t rechecked = 0;

@@ -627,12 +627,10 @@ RULE(l11, "L11", liveness, "progress_during_faults", "",
      "A graceful stop ends within its grace period, waiting at most `raft.transfer_timeout` for "
      "a successor, and for the disk only while I/O is pending.")
 
-// reports/history/ack_gap.h, sim/run/verdict.cpp
-// If the scenario has expect.max_ack_gap, no partition leaves its producers without an
-// acknowledgement for longer.
+// sim/kernel/condition_watch.cpp
+// The bounds and states that the scenario states in expect.that and expect.max_ack_gap hold.
 RULE(l12, "L12", liveness, "acks_continue", "",
-     "With `expect.max_ack_gap`, no partition leaves its producers without an acknowledgement "
-     "for longer than that.")
+     "What the scenario states in `expect.that` and `expect.max_ack_gap` holds.")
 
 #undef RULE
 #undef JUDGE_RULE

@@ -9,7 +9,8 @@ brokersim_library(brokersim_scenarios brokersim::scenarios NOT_IN_RUNS
             format/read_distribution.cpp format/scalar.cpp format/targets.cpp format/value.cpp
             format/keys.cpp format/key_binding.cpp format/file_keys.cpp format/cluster_keys.cpp
             format/workload_keys.cpp format/fault_keys.cpp format/script_keys.cpp
-            format/random_keys.cpp format/trigger_keys.cpp
+            format/random_keys.cpp format/trigger_keys.cpp format/condition.cpp
+            format/expectation_keys.cpp check/check_conditions.cpp check/check_zones.cpp
             format/run_keys.cpp format/systems.cpp format/variation.cpp format/writer.cpp
             draw/draw.cpp draw/draw_faults.cpp draw/draw_swarm.cpp
             draw/vary.cpp check/check.cpp check/check_cluster.cpp
@@ -17,7 +18,7 @@ brokersim_library(brokersim_scenarios brokersim::scenarios NOT_IN_RUNS
             check/check_groups.cpp check/check_proof.cpp check/check_references.cpp
             check/check_system.cpp check/meaning.cpp load/parser.cpp
             load/scenario_cache.cpp
-    LINK brokersim::faults brokersim::files brokersim::terms)
+    LINK broker::topics brokersim::faults brokersim::files brokersim::terms)
 # The parser reads the descriptors of faults, which stand beside the code that injects them.
 target_link_libraries(brokersim_scenarios PUBLIC brokersim::fault_kinds)
 brokersim_library(brokersim_scenario_tools brokersim::scenario_tools NOT_IN_RUNS

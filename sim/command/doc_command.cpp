@@ -133,8 +133,8 @@ void add_doc_command(CommandLine& line) {
         "doc", "explain a key, fault kind, knob, property, rule or probe",
         [] { return doc_command(topics); }, line.get_subcommand("scenario"));
     doc.add_option("word", topics.words,
-                   "what to explain; properties, rules, probes and events give lists (default: "
-                   "the format, on one page)");
+                   "what to explain; properties, rules, probes, events and measurements give lists "
+                   "(default: the format, on one page)");
     doc.add_flag("--schema", topics.schema, "print the JSON schema for editors");
     doc.add_flag("--coverage", topics.coverage,
                  "print which scenarios cover each row of the catalogues");

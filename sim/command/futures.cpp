@@ -37,7 +37,7 @@ std::string faults_between(const Subject& subject, const reports::FuturesAfter& 
     std::string lines;
     for (const reports::Fault& fault : timeline.faults) {
         lines +=
-            event_line(fault.event, fault.time_ns,
+            event_line(fault.event, fault.time_ns - timeline.origin_ns,
                        fmt::format("fault {}{}{}", fault.kind, fault.nodes.empty() ? "" : " on n",
                                    fmt::join(fault.nodes, ", n")));
     }

@@ -1,5 +1,5 @@
-// `brokersim scenario preview`: plays some seeds, and counts which faults take effect and which
-// probes fire.
+// `brokersim scenario preview`: plays some seeds, counts which faults take effect and which probes
+// fire, and shows how the measurements spread.
 #include "broker_core/base/probes.h"
 #include "faults/fault_type.h"
 #include "files/output.h"
@@ -16,9 +16,11 @@
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
+#include <array>
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <ranges>
 #include <set>
 #include <string>
 #include <string_view>
@@ -40,6 +42,26 @@ struct ProbePreview {
     std::string name;
     bool is_required = false;  // listed under `reaches`, so every seed must hit it
     std::uint64_t seeds = 0;   // that hit it
+};
+
+/// One measurement or expectation over all seeds.
+struct Spread {
+    SeedOutcome::Value first;
+    std::vector<std::int64_t> values = {};
+    std::uint64_t held = 0;
+    std::uint64_t not_evaluated = 0;
+
+    /// The lowest value, the median, the ninth decile and the highest, by nearest rank.
+    [[nodiscard]] std::vector<std::string> texts() const {
+        std::vector<std::int64_t> sorted = values;
+        std::ranges::sort(sorted);
+        std::vector<std::string> all;
+        for (std::size_t const percent : {0U, 50U, 90U, 100U}) {
+            std::size_t const rank = std::max<std::size_t>((sorted.size() * percent + 99) / 100, 1);
+            all.push_back(sorted.empty() ? "-" : value_text(first.unit, sorted[rank - 1]));
+        }
+        return all;
+    }
 };
 
 class Preview {
@@ -68,6 +90,16 @@ public:
         }
         for (const std::string& step : outcome.details.unstarted_steps) {
             ++unstarted_[step];
+        }
+        for (const SeedOutcome::Value& one : outcome.details.values) {
+            auto row = std::ranges::find(spreads_, one.name,
+                                         [](const Spread& of) { return of.first.name; });
+            row = row == spreads_.end() ? spreads_.insert(row, {one}) : row;
+            if (one.value) {
+                row->values.push_back(*one.value);
+            }
+            row->held += one.outcome == Measured::Outcome::held ? 1U : 0U;
+            row->not_evaluated += one.outcome == Measured::Outcome::not_evaluated ? 1U : 0U;
         }
         if (first_void_.empty() && result.verdict == "void" && !result.expected) {
             first_void_ = result.summary;
@@ -152,6 +184,11 @@ private:
                     "{} was missed in {} of {} seeds, so those runs are void", name, runs - seeds,
                     runs);
         }
+        for (const Spread& row : spreads_) {
+            warn_if(row.first.is_expected && row.not_evaluated > 0, "SCN108",
+                    "{} was never evaluated in {} of {} seeds; `run` says why", row.first.name,
+                    row.not_evaluated, runs);
+        }
         warn_if(cut_off_ * 100 > runs, "SCN105", "{} of {} seeds reached the event limit", cut_off_,
                 runs);
         warn_if(runs > 1 && hashes_.size() == 1, "SCN106", "every seed has the same trace hash");
@@ -188,6 +225,19 @@ private:
             "second\n",
             percent(quorum_lost_), sums_.acked,
             sums_.acked / std::max<std::int64_t>(1, sums_.virtual_ns / second_ns));
+        constexpr auto columns = "{:<26} {:>11}\n";
+        text += fmt::format(columns, "measured",
+                            fmt::join(std::array{"lowest", "median", "9 of 10", "highest"}, " "));
+        for (const Spread& row : spreads_) {
+            if (row.first.is_expected) {
+                text +=
+                    fmt::format("{}: held in {} % of seeds\n", row.first.name, percent(row.held));
+            }
+            if (!row.values.empty() && row.first.unit != MeasureUnit::brokers) {
+                text += fmt::format(columns, row.first.is_expected ? "" : row.first.name,
+                                    fmt::join(row.texts(), " "));
+            }
+        }
         for (const auto& [code, warning] : warnings_) {
             text += fmt::format("warning[{}]: {}\n", code, warning);
         }
@@ -223,6 +273,17 @@ private:
         for (const ProbePreview& row : probes_) {
             json["probes"].push_back({{"name", row.name}, {"seeds", row.seeds}});
         }
+        for (const Spread& row : spreads_) {
+            Json& added =
+                json[row.first.is_expected ? "expectations" : "measurements"].emplace_back(
+                    Json{{"name", row.first.name}});
+            for (const auto& [key, text] :
+                 std::views::zip(std::array{"lowest", "median", "p90", "highest"}, row.texts())) {
+                added[key] = text;
+            }
+            added[row.first.is_expected ? "held" : "seeds"] =
+                row.first.is_expected ? row.held : row.values.size();
+        }
         for (const auto& [code, warning] : warnings_) {
             json["warnings"].push_back({{"code", code}, {"text", warning}});
         }
@@ -233,6 +294,7 @@ private:
     reports::ChunkResult sums_;
     std::vector<FaultPreview> faults_;
     std::vector<ProbePreview> probes_;
+    std::vector<Spread> spreads_;
     std::map<std::string, std::uint64_t> unstarted_;  // by step: the seeds in which it never began
     std::set<std::uint64_t> hashes_;
     std::string first_void_;         // the reason of the first unexpected void run
@@ -247,7 +309,7 @@ ExitCode preview(const LoadedScenario& loaded, std::uint64_t count, bool json, R
     if (!request) {
         return ExitCode::unsupported;
     }
-    request->wanted = {.details = true, .text = !json};
+    request->wanted = {.details = true, .survey = true, .text = !json};
     std::vector<std::uint64_t> const seeds = seeds_of(loaded.scenario, std::nullopt, count);
     auto const request_at = [&](std::uint64_t place) {
         request->seed = seeds[place];
@@ -291,9 +353,10 @@ void add_preview_command(CommandLine& line) {
         });
         return code;
     };
-    CLI::App& command = line.add(
-        "preview", "count how often each fault took effect; exit 6 if some part tests nothing", run,
-        line.get_subcommand("scenario"));
+    CLI::App& command = line.add("preview",
+                                 "count how often each fault took effect, and show how "
+                                 "measurements spread; exit 6 if some part tests nothing",
+                                 run, line.get_subcommand("scenario"));
     command.add_option("scenario", name, "file or name")->required();
     command.add_option("--seeds", seeds, "number of seeds")
         ->check(CLI::Range(std::uint64_t{0}, std::uint64_t{1'000'000}))

@@ -75,14 +75,14 @@ Marked play_again(const Subject& subject) {
 }
 
 std::string side(std::string_view who, const std::vector<reports::EventMark>& marks,
-                 std::uint64_t event) {
+                 std::uint64_t event, std::int64_t origin_ns) {
     if (event == 0 || event > marks.size()) {
         return fmt::format("  {:<9} the run has no event {}", who, event);
     }
     const reports::EventMark& mark = marks[event - 1];
     return fmt::format("  {:<9} {:>12}  {}  (state {:08x})", who,
-                       reports::seconds_text(mark.time_ns), work_text(mark.kind, mark.target),
-                       mark.state);
+                       reports::seconds_text(mark.time_ns - origin_ns),
+                       work_text(mark.kind, mark.target), mark.state);
 }
 
 /// The first event at which two runs differ in state hash, time or kind; 0: no difference.
@@ -120,8 +120,9 @@ Comparison compare(const Subject& subject, const Marked& now) {
         fmt::format("between events {} and {}", before + 1, before + Trace::checkpoint_every);
     if (std::uint64_t const event =
             marks.empty() || now.marks.empty() ? 0 : first_difference(marks, now.marks)) {
-        place = fmt::format("at event {}\n{}\n{}", event, side("recorded", marks, event),
-                            side("now", now.marks, event));
+        place = fmt::format("at event {}\n{}\n{}", event,
+                            side("recorded", marks, event, now.result.origin_ns),
+                            side("now", now.marks, event, now.result.origin_ns));
     }
     SeedOutcome const outcome =
         outcome_of({.wanted = {.details = true}}, subject.scenario, now.result);

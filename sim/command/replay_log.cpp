@@ -206,7 +206,7 @@ void ReplayLog::print_state(const Subject& subject, std::uint64_t fail, bool ver
             print_differences(subject, *range, {std::from_range, differences | std::views::values});
         } else if (inspector.add_in_flight(); subject.json) {
             print_json_line(
-                fmt::format(R"({{"v":1,"type":"state","event":{},"virtual_ns":{},"values":{}}})",
+                fmt::format(R"({{"v":1,"type":"state","event":{},"time_ns":{},"values":{}}})",
                             step.event, step.time_ns, state_json(inspector.state(), filter_)));
         } else {
             print_text(

@@ -114,6 +114,9 @@ public:
         }
         print_counters();
         say(summary_line(verdict));
+        for (const std::string& breach : verdict.broken_shares) {
+            say("{}\n", breach);
+        }
         ExitCode code = reporting_errors([&] { return write_history(); });
         say(has_lost_worker_ && sums_.seeds < seeds_.asked
                 ? "a seed has ended its process, so the later ones did not run\n"

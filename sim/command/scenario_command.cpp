@@ -167,7 +167,13 @@ ExitCode check_scenarios(const std::vector<std::string>& paths, bool fix, bool j
         say("{}{} {} applied\n", fmt::join(edits, ""), edits.size(),
             edits.size() == 1 ? "edit" : "edits");
     }
-    std::vector<Diagnostic> const all = read_all(paths, code);
+    std::vector<Diagnostic> all = read_all(paths, code);
+    for (Diagnostic& left : all) {
+        if (fix && !left.replacement.empty()) {
+            left.notes.emplace_back(
+                "this is a guess, which might change the meaning, so --fix has left it");
+        }
+    }
     if (json) {
         print_json(render_json(all));
     } else if (!ci.empty()) {

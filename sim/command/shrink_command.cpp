@@ -169,6 +169,9 @@ ExitCode shrink_run(const Subject& subject, const ShrinkCommand& command) {
     if (!original.violations.empty()) {
         how.violated_at = original.violations.front().time;
     }
+    if (const Measured* const broken = original.broken_expectation()) {
+        how.expectation = *broken;
+    }
     if (original.diagnosis.needed) {
         how.sufficient = original.diagnosis.needed->ids;
     }

@@ -133,15 +133,13 @@ std::vector<Element> changed_plan(const Subject& subject, const WhatIf& words,
              });
              for (auto [at, end] = by_event.equal_range(step.event); at != end; ++at) {
                  // A fault strikes a nanosecond before its event.
-                 Duration const time = Duration{step.time_ns - 1} - config.warm_up;
+                 Duration const time = Duration{step.time_ns - 1};
                  if (time < Duration{} || time >= config.virtual_time) {
                      fail_with(ExitCode::usage,
-                               "{}: faults strike only from {} to {}, and event {} is at {}",
+                               "{}: faults strike only from 0 s to {}, and event {} is at {}",
                                at->second->option,
-                               reports::seconds_text(config.warm_up.nanoseconds()),
-                               reports::seconds_text(
-                                   (config.warm_up + config.virtual_time).nanoseconds()),
-                               step.event, reports::seconds_text(step.time_ns));
+                               reports::seconds_text(config.virtual_time.nanoseconds()), step.event,
+                               reports::seconds_text(step.time_ns));
                  }
                  Json fault = fault_for(*at->second, step, static_cast<std::uint32_t>(ties));
                  fault.update({{"id", fmt::format("what-if-{}", added.size() + 1)},
@@ -263,11 +261,11 @@ ExitCode compare_runs(const Subject& subject, const Played& then, const Played& 
                                 {"parts_at", was == then.events.end() ? Json{} : Json(was->first)},
                                 {"without_effect", idle}}));
     } else {
-        auto const side = [](const char* who, auto at, auto end) {
+        auto const side = [&](const char* who, auto at, auto end) {
             return at == end
                        ? fmt::format("  {:<8} no further event\n", who)
                        : fmt::format("  {:<8}{}", who,
-                                     event_line(at->first, at->second.time_ns,
+                                     event_line(at->first, at->second.time_ns - result.origin_ns,
                                                 work_text(at->second.kind, at->second.target)));
         };
         print_text(fmt::format(

@@ -148,7 +148,8 @@ void Datagrams::dispatch(Time at, DatagramInFlight&& datagram) {
         }
         if (fault.kind == LinkEffect::duplicate) {
             datagram.strikes.push_back(
-                {fault.element, fault.kind, times_.arrival(times_.draw(random), ends, word)});
+                {fault.element, fault.kind,
+                 times_.arrival(times_.draw(random) + times_.across_ns(from, to), ends, word)});
             continue;
         }
         datagram.strikes.push_back({fault.element, fault.kind, in_time});
@@ -256,7 +257,8 @@ void Datagrams::release(const MessageFault& clog) {
         const DatagramInFlight& datagram = in_flight_.at(slot);
         std::uint32_t const ends = broker_bit(datagram.to) | broker_bit(datagram.from);
         if (!hold_in_clog(slot)) {
-            scheduler_.push(times_.arrival(latency, ends, datagram.word),
+            scheduler_.push(times_.arrival(latency + times_.across_ns(datagram.from, datagram.to),
+                                           ends, datagram.word),
                             Work{WorkKind::datagram, datagram.to, 0, slot});
         }
         latency = in_order ? latency + 1 : times_.draw(random);

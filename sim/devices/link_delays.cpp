@@ -43,10 +43,10 @@ std::optional<std::uint64_t> LinkDelays::chances(std::uint32_t element) const {
            delay->second.struck_before;
 }
 
-Duration LinkDelays::largest(std::uint32_t ends) const {
+Duration LinkDelays::largest(std::uint64_t ends) const {
     Duration added;
     for (const Sum& sum : sums_) {
-        added += (sum.filter.brokers & ends) != 0 ? sum.by : Duration{};
+        added += sum.filter.spans(ends) ? sum.by : Duration{};
     }
     return added;
 }

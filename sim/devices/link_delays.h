@@ -17,13 +17,17 @@ using broker::Duration;
 
 /// The messages that a fault strikes.
 struct MessageFilter {
-    std::uint32_t brokers = UINT32_MAX;  // bit mask: messages from or to these brokers
+    std::uint64_t brokers = UINT64_MAX;  // bit mask: messages from or to these members
     std::uint32_t only = 0;              // bits of MessageWord; 0: all messages
+    std::uint64_t others = UINT64_MAX;   // and with one of these at the other end
 
-    /// ends: bit mask of the sending and receiving brokers. word: the message type, as a bit of
+    [[nodiscard]] bool spans(std::uint64_t ends) const {
+        return (brokers & ends) != 0 && (others & ends) != 0;
+    }
+    /// ends: bit mask of the sender and the receiver. word: the message type, as a bit of
     /// MessageWord, or 0.
-    [[nodiscard]] bool matches(std::uint32_t ends, std::uint32_t word) const {
-        return (brokers & ends) != 0 && (only == 0 || (only & word) != 0);
+    [[nodiscard]] bool matches(std::uint64_t ends, std::uint32_t word) const {
+        return spans(ends) && (only == 0 || (only & word) != 0);
     }
     friend bool operator==(const MessageFilter&, const MessageFilter&) = default;
 };
@@ -41,7 +45,7 @@ public:
     /// Returns the total delay of a message. Calls `on_first` for each delay fault that had not
     /// delayed any message before.
     template <class OnFirst>
-    Duration strike(std::uint32_t ends, std::uint32_t word, OnFirst on_first) {
+    Duration strike(std::uint64_t ends, std::uint32_t word, OnFirst on_first) {
         Duration added;
         for (Sum& sum : sums_) {
             if (!sum.filter.matches(ends, word)) {
@@ -56,7 +60,7 @@ public:
         return added;
     }
     /// An upper bound on the delay of any message between these brokers.
-    [[nodiscard]] Duration largest(std::uint32_t ends) const;
+    [[nodiscard]] Duration largest(std::uint64_t ends) const;
 
 private:
     /// The total of all delays that share one filter.

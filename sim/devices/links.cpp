@@ -87,7 +87,7 @@ void Links::lift_all() {
     summarise_faults();
 }
 
-std::int64_t Links::slowed(std::uint32_t ends, std::uint32_t word) {
+std::int64_t Links::slowed(std::uint64_t ends, std::uint32_t word) {
     constexpr std::int64_t factor_max = 1'000'000'000'000;
     std::int64_t factor = 1;
     for (MessageFault& fault : faults_) {
@@ -101,7 +101,7 @@ std::int64_t Links::slowed(std::uint32_t ends, std::uint32_t word) {
     return factor;
 }
 
-Duration Links::added_delay(std::uint32_t ends, std::uint32_t word) {
+Duration Links::added_delay(std::uint64_t ends, std::uint32_t word) {
     return delays_.strike(ends, word, [this](std::uint32_t element) { mark_effective(element); });
 }
 
@@ -109,7 +109,7 @@ Duration Links::delay_of(std::uint32_t from, std::uint32_t to, Duration latency_
     Duration slowed = latency_max;
     Duration added = delays_.largest(broker_bit(from) | broker_bit(to));
     for (const MessageFault& fault : faults_) {
-        if ((fault.brokers & (broker_bit(from) | broker_bit(to))) == 0) {
+        if (!fault.filter().spans(broker_bit(from) | broker_bit(to))) {
             continue;
         }
         if (fault.kind == LinkEffect::reorder) {
@@ -127,7 +127,7 @@ LinkState Links::state_of(std::uint32_t from, std::uint32_t to, Duration latency
     std::uint64_t loss = 0;  // parts per billion
     bool holds_back = cut(from, to);
     for (const MessageFault& fault : faults_) {
-        if ((fault.brokers & (broker_bit(from) | broker_bit(to))) == 0) {
+        if (!fault.filter().spans(broker_bit(from) | broker_bit(to))) {
             continue;
         }
         if (fault.kind == LinkEffect::drop) {

@@ -39,7 +39,7 @@ struct MessageFault {
     LinkEffect kind = LinkEffect::drop;
     Probability probability;
     Duration by;
-    std::uint32_t brokers = UINT32_MAX;  // bit mask: messages from or to these brokers
+    std::uint64_t brokers = UINT64_MAX;  // as in MessageFilter
     std::uint64_t chances = 0;           // messages that it could have struck
     std::uint32_t factor = 1;            // slow_link
     std::uint32_t bytes_per_second = 0;  // bandwidth
@@ -56,11 +56,12 @@ struct MessageFault {
         std::uint32_t newest = 0;  // the datagram number of the last queued message
     };
     std::vector<Lane> lanes;
-    std::vector<std::uint32_t> held;  // clog: slots of the datagrams that it holds back
-    std::uint32_t only = 0;           // bits of MessageWord; 0: strikes all messages
+    std::vector<std::uint32_t> held;    // clog: slots of the datagrams that it holds back
+    std::uint32_t only = 0;             // bits of MessageWord; 0: strikes all messages
+    std::uint64_t others = UINT64_MAX;  // as in MessageFilter
 
-    [[nodiscard]] MessageFilter filter() const { return {brokers, only}; }
-    [[nodiscard]] bool strikes(std::uint32_t ends, std::uint32_t word) const {
+    [[nodiscard]] MessageFilter filter() const { return {brokers, only, others}; }
+    [[nodiscard]] bool strikes(std::uint64_t ends, std::uint32_t word) const {
         return filter().matches(ends, word);
     }
 };
@@ -68,6 +69,11 @@ struct MessageFault {
 /// A cluster has at most 9 brokers, so a set of brokers fits into a bit mask.
 constexpr std::uint32_t broker_bit(std::uint32_t broker) {
     return 1U << broker;
+}
+
+/// The same for any member of the network. Beyond the 64th, clients share a bit.
+constexpr std::uint64_t member_bit(std::uint32_t member) {
+    return std::uint64_t{1} << std::min(member, 63U);
 }
 
 /// The health of a link between two brokers under the active faults.
@@ -137,8 +143,8 @@ public:
     [[nodiscard]] bool has_queues() const { return has_queues_; }
     /// The factor by which slow_link faults multiply the latency of a message. ends: bit mask of
     /// the sending and receiving brokers.
-    std::int64_t slowed(std::uint32_t ends, std::uint32_t word);
-    Duration added_delay(std::uint32_t ends, std::uint32_t word);
+    std::int64_t slowed(std::uint64_t ends, std::uint32_t word);
+    Duration added_delay(std::uint64_t ends, std::uint32_t word);
     /// An upper bound on the delay that faults add to a message whose normal latency is
     /// `latency_max`.
     [[nodiscard]] Duration delay_of(std::uint32_t from, std::uint32_t to,

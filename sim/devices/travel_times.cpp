@@ -2,6 +2,7 @@
 #include "sim/devices/travel_times.h"
 
 #include <algorithm>
+#include <ranges>
 
 namespace brokersim {
 
@@ -15,26 +16,38 @@ TravelTimes::TravelTimes(std::uint64_t seed, const Distribution& between_brokers
 }
 
 void TravelTimes::reseed(std::uint64_t seed) {
-    streams_.clear();
-    streams_.reserve(links_.count());
+    broker::Random::Purpose const purpose{seed, "network.latency"};
+    streams_.resize(links_.count(), {broker::Random{purpose, 0}});
     for (std::uint64_t link = 0; link < links_.count(); ++link) {
-        streams_.emplace_back(seed, "network.latency", link);
+        streams_[link].random = broker::Random{purpose, link};
     }
 }
 
-Duration TravelTimes::delayed(std::int64_t latency, std::uint32_t ends, std::uint32_t word) {
+void TravelTimes::set_zones(std::span<const Zone> zones, Duration across) {
+    across_ns_ = zones.size() > 1 ? across.nanoseconds() : 0;
+    for (const Zone& zone : zones) {
+        for (const Zone& other : zones) {
+            for (auto const [from, to] :
+                 std::views::cartesian_product(zone.members, other.members)) {
+                streams_[links_.number(from, to)].across_ns = &zone == &other ? 0 : across_ns_;
+            }
+        }
+    }
+}
+
+Duration TravelTimes::delayed(std::int64_t latency, std::uint64_t ends, std::uint32_t word) {
     std::int64_t const factor = latency > 0 ? links_.slowed(ends, word) : 1;
     return slowed_by(Duration{latency}, factor) + links_.added_delay(ends, word);
 }
 
 Time TravelTimes::client_arrival(std::uint32_t from, std::uint32_t to, std::uint32_t word) {
-    std::int64_t const latency = to_clients_.draw(streams_[links_.number(from, to)]);
-    std::uint32_t const broker = std::min(from, to);  // clients are numbered after brokers
-    return arrival(latency, broker_bit(broker), word);
+    Link& link = streams_[links_.number(from, to)];
+    return arrival(to_clients_.draw(link.random) + link.across_ns,
+                   member_bit(from) | member_bit(to), word);
 }
 
 Duration TravelTimes::largest() const {
-    return Duration{std::max(between_brokers_.largest(), to_clients_.largest())};
+    return Duration{std::max(between_brokers_.largest(), to_clients_.largest()) + across_ns_};
 }
 
 }  // namespace brokersim

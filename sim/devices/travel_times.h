@@ -10,6 +10,7 @@
 #include "sim/engine/scheduler.h"
 
 #include <cstdint>
+#include <span>
 #include <vector>
 
 namespace brokersim {
@@ -21,18 +22,24 @@ public:
 
     /// From now on times are drawn from another seed.
     void reseed(std::uint64_t seed);
+    /// Messages between two zones take `across` longer.
+    void set_zones(std::span<const Zone> zones, Duration across);
+    [[nodiscard]] std::int64_t across_ns(std::uint32_t from, std::uint32_t to) const {
+        return streams_[links_.number(from, to)].across_ns;
+    }
 
     /// Draws the nanoseconds that a message takes between two brokers if no fault slows it.
     std::int64_t draw(std::uint32_t from, std::uint32_t to) {
-        return between_brokers_.draw(streams_[links_.number(from, to)]);
+        Link& link = streams_[links_.number(from, to)];
+        return between_brokers_.draw(link.random) + link.across_ns;
     }
     /// Draws a latency between two brokers from `random`, instead of from the link's own stream.
     [[nodiscard]] std::int64_t draw(broker::Random& random) const {
         return between_brokers_.draw(random);
     }
     /// The arrival time of a message that is sent now. latency: nanoseconds, without faults. ends:
-    /// bit mask of the sending and receiving brokers. word: a bit of MessageWord, or 0.
-    Time arrival(std::int64_t latency, std::uint32_t ends, std::uint32_t word) {
+    /// bit mask of the sender and the receiver. word: a bit of MessageWord, or 0.
+    Time arrival(std::int64_t latency, std::uint64_t ends, std::uint32_t word) {
         return scheduler_.now() +
                (links_.has_delays() ? delayed(latency, ends, word) : Duration{latency});
     }
@@ -41,18 +48,24 @@ public:
 
     /// The highest possible latency between two brokers, without faults.
     [[nodiscard]] Duration largest_between_brokers() const {
-        return Duration{between_brokers_.largest()};
+        return Duration{between_brokers_.largest() + across_ns_};
     }
     /// The highest possible latency of any message, without faults.
     [[nodiscard]] Duration largest() const;
 
 private:
-    Duration delayed(std::int64_t latency, std::uint32_t ends, std::uint32_t word);
+    struct Link {
+        broker::Random random;
+        std::int64_t across_ns = 0;  // if it joins two zones
+    };
+
+    Duration delayed(std::int64_t latency, std::uint64_t ends, std::uint32_t word);
     Distribution between_brokers_;
     Distribution to_clients_;
     const Scheduler& scheduler_;
     Links& links_;
-    std::vector<broker::Random> streams_;  // by link
+    std::vector<Link> streams_;  // by link
+    std::int64_t across_ns_ = 0;
 };
 
 }  // namespace brokersim

@@ -37,6 +37,9 @@ public:
     [[nodiscard]] Connections& connections() { return connections_; }
     [[nodiscard]] const Connections& connections() const { return connections_; }
 
+    void set_zones(std::span<const Zone> zones, Duration across) {
+        times_.set_zones(zones, across);
+    }
     /// From now on the times that messages take are drawn from another seed.
     void reseed_latencies(std::uint64_t seed) { times_.reseed(seed); }
     /// The highest possible latency of any message, without faults.

@@ -61,6 +61,9 @@ std::size_t Operator::mistype_topics(std::vector<broker::TopicConfig>& list) {
     } else if (way == 2) {
         tell("its flags give {} another partition", topic->name);
         ++topic->partitions;
+    } else if (way >= 3 && !topic->replicas.empty() && coin()) {
+        tell("its flags do not say where the replicas of {} are", topic->name);
+        topic->replicas.clear();
     } else if (way == 3 && topic->replication_factor > 1) {
         tell("its flags give {} fewer replicas", topic->name);
         --topic->replication_factor;

@@ -28,7 +28,29 @@ namespace {
 using reports::Document;
 
 std::string seconds(std::int64_t nanoseconds) {
-    return fmt::format("{}.{:03} s", nanoseconds / 1'000'000'000, nanoseconds / 1'000'000 % 1'000);
+    std::int64_t const ms = std::abs(nanoseconds / 1'000'000);
+    return fmt::format("{}{}.{:03} s", nanoseconds < 0 ? "-" : "", ms / 1'000, ms % 1'000);
+}
+
+std::string time_in(const RunResult& result, Time time) {
+    return seconds(time.nanoseconds() - result.origin_ns);
+}
+
+/// The value of each expectation that has no violation to tell it.
+std::string expectation_lines(const RunResult& result) {
+    std::string text;
+    for (const Measured& one : result.measured) {
+        bool const has_held = one.outcome == Measured::Outcome::held;
+        if (!one.expectation.only_measures && !one.expectation.is_for_whole_run &&
+            (has_held || !one.is_binding())) {
+            broker::append_text(
+                text, "  {} {}: {}{}\n",
+                has_held ? "held:" : "tolerated in some seeds:", one.expectation.text(),
+                has_held && one.expectation.when == Expectation::When::once ? "after " : "",
+                has_held ? value_text(one.unit, *one.value) : one.text);
+        }
+    }
+    return text;
 }
 
 /// A table of the probes of every incarnation. Probes that no broker reached are listed too,
@@ -94,11 +116,10 @@ std::string violation_lines(const RunResult& result, Detail detail) {
     };
     for (const Violation& one : result.violations) {
         if (is_full || count < brief_violations_max) {
-            add(fmt::format("{} at event {}, {}{}: {}{}", one.id, one.event,
-                            seconds(one.time.nanoseconds()),
-                            is_full ? fmt::format(", n{}/{}", one.node, one.incarnation) : "",
-                            one.text,
-                            is_full && one.times > 1 ? fmt::format(" ({} times)", one.times) : ""),
+            add(fmt::format(
+                    "{} at event {}, {}{}: {}{}", one.id, one.event, time_in(result, one.time),
+                    is_full ? fmt::format(", n{}/{}", one.node, one.incarnation) : "", one.text,
+                    is_full && one.times > 1 ? fmt::format(" ({} times)", one.times) : ""),
                 one.exhibit);
         }
     }
@@ -142,14 +163,15 @@ std::string ack_gap_line(const RunResult& result, std::string_view indent) {
     return gap.partition.empty()
                ? ""
                : fmt::format("{}longest time without an acknowledgement: {}, in {} from {} on\n",
-                             indent, seconds(gap.length_ns()), gap.partition, seconds(gap.from_ns));
+                             indent, seconds(gap.length_ns()), gap.partition,
+                             time_in(result, Time{gap.from_ns}));
 }
 
 std::vector<std::string> excuses_of(const RunResult& result, std::size_t outages_max) {
     std::vector<std::string> lines;
     for (const BudgetExcess& excess : result.excesses) {
-        lines.push_back(fmt::format("BUDGET_EXCEEDED at {}: {}", seconds(excess.at.nanoseconds()),
-                                    excess.text));
+        lines.push_back(
+            fmt::format("BUDGET_EXCEEDED at {}: {}", time_in(result, excess.at), excess.text));
     }
     std::size_t const shown = std::min(result.excuses.size(), outages_max);
     for (std::size_t i = 0; i < shown; ++i) {
@@ -186,12 +208,11 @@ std::string fate_table(const RunResult& result) {
         bool const fired = fault.fate == ElementFate::fired || fault.fate == ElementFate::effective;
         bool const effective = fault.fate == ElementFate::effective;
         Time const since = effective ? fault.effective_at : fault.fired_at;
-        broker::append_text(text, "  {:<16} {:<11} {:<12} {}{}{}\n", fault.id, name_of(fault.kind),
-                            fault.target, fate_text(fault.fate),
-                            fired ? " at " + seconds(since.nanoseconds()) : "",
-                            since != fault.fired_at && effective
-                                ? ", fired at " + seconds(fault.fired_at.nanoseconds())
-                                : "");
+        broker::append_text(
+            text, "  {:<16} {:<11} {:<12} {}{}{}\n", fault.id, name_of(fault.kind), fault.target,
+            fate_text(fault.fate), fired ? " at " + time_in(result, since) : "",
+            since != fault.fired_at && effective ? ", fired at " + time_in(result, fault.fired_at)
+                                                 : "");
     }
     return text;
 }
@@ -251,7 +272,15 @@ std::string seed_line(const RunResult& result, std::uint64_t scenario_hash, std:
                  {"metrics", Json::parse(metrics_json(result.metrics))},
                  {"symptoms", result.symptom_names()},
                  {"resembles", result.resemblances()},
+                 {"warm_up_ns", result.origin_ns},
                  {"ack_gap_ns", result.ack_gap.length_ns()}};
+    constexpr std::array outcomes = {"held", "not_evaluated", "broken"};
+    for (const Measured& one : result.measured) {
+        line["expectations"].push_back(
+            {{"that", one.expectation.text()},
+             {"outcome", outcomes.at(std::to_underlying(one.outcome))},
+             {"value", one.value ? Json(value_text(one.unit, *one.value)) : Json{}}});
+    }
     if (!groups.empty()) {
         line["consumer_groups"] = Json::parse(reports::groups_json(groups));
     }
@@ -268,7 +297,7 @@ std::string report_text(const RunResult& result) {
         "of progress\n",
         result.events, seconds(result.virtual_ns), result.checks.sum(), result.progress_windows);
     text += reason_lines(result, Detail::full) + violation_lines(result, Detail::full);
-    text += ack_gap_line(result, "  ");
+    text += ack_gap_line(result, "  ") + expectation_lines(result);
     if (result.judged) {
         text += "the judge, by the history of the clients alone:\n" +
                 reports::report_text(result.judgement, result.trust);
@@ -381,7 +410,7 @@ std::string verdict_text(const RunResult& result) {
         }
     }
     if (result.verdict == RunVerdict::pass) {
-        text += ack_gap_line(result, "  ");
+        text += ack_gap_line(result, "  ") + expectation_lines(result);
     }
     text += violation_lines(result, Detail::brief);
     if (!result.judgement.anomalies.empty()) {

@@ -47,6 +47,7 @@ std::string shortened(std::string text) {
 CauseFinder::CauseFinder(const reports::Timeline& timeline, const reports::Diagnosis& diagnosis,
                          std::uint64_t failing_event)
     : failing_event_{failing_event},
+      origin_ns_{timeline.origin_ns},
       node_{diagnosis.node},
       is_about_groups_{diagnosis.group || !diagnosis.partition ||
                        diagnosis.partition == timeline.offsets_partition()} {
@@ -213,7 +214,7 @@ double CauseFinder::rarity(const Mark& mark) const {
 
 reports::Cause CauseFinder::cause_of(const Marked& marked, const std::vector<Held>& overdue) const {
     const Step& step = marked.step;
-    reports::Cause cause{step.event, step.time_ns, step.title(), {}};
+    reports::Cause cause{step.event, origin_ns_ + step.time_ns, step.title(), {}};
     std::vector<Mark> marks = marked.marks;
     std::ranges::stable_sort(marks, std::greater{},
                              [this](const Mark& one) { return rarity(one); });

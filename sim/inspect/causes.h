@@ -69,6 +69,7 @@ private:
                                           const std::vector<Held>& overdue) const;
 
     std::uint64_t failing_event_;
+    std::int64_t origin_ns_;
     std::uint32_t node_;
     bool is_about_groups_;
     std::set<std::string, std::less<>> subjects_;  // labels of partitions; empty: all

@@ -69,7 +69,7 @@ void Inspector::on_event(std::uint64_t number, Time time, const Work& work) {
     auto const cause =
         std::ranges::lower_bound(scheduled_, machines_->run().scheduler.scheduled_as());
     step_ = {.event = number,
-             .time_ns = time.nanoseconds(),
+             .time_ns = (time - machines_->run().config.warm_up).nanoseconds(),
              .work = work,
              .cause = static_cast<std::uint64_t>(cause - scheduled_.begin())};
     if (work.kind == WorkKind::request || work.kind == WorkKind::response) {

@@ -49,7 +49,7 @@ struct Step {
     };
 
     std::uint64_t event = 0;
-    std::int64_t time_ns = 0;
+    std::int64_t time_ns = 0;  // from the start of the run phase
     Work work;
     std::uint64_t cause = 0;  // the event that has scheduled this one
     std::uint64_t nodes = 0;  // those that made a step, started or ended; node N is bit N - 1

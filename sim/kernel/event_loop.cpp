@@ -37,7 +37,9 @@ EventLoop::EventLoop(const RunConfig& drawn, std::uint32_t clients, Trace& to, c
 EventLoop::End EventLoop::run() {
     TripOnCheck const installed;
     schedule(Phase::run, config.warm_up);
-    faults.connect(driven_.emplace(begin()).reach);
+    driven_.emplace(begin());
+    connect(driven_->reach, driven_->history);
+    is_watched_ = conditions != nullptr || trace.observer() != nullptr;
     if (trace.observer() != nullptr) {
         trace.observer()->on_machines(driven_->machines);
     }
@@ -118,8 +120,13 @@ void EventLoop::review() {
     }
     credit_links();
     after_event();
-    if (trace.observer() != nullptr) {
-        trace.observer()->after_event();
+    if (is_watched_) {
+        if (conditions != nullptr) {
+            conditions->look(scheduler.events());
+        }
+        if (trace.observer() != nullptr) {
+            trace.observer()->after_event();
+        }
     }
 }
 

@@ -35,6 +35,7 @@ protected:
         Violations& violations;
         Machines& machines;
         FaultReach reach;
+        const reports::History& history;
     };
     /// Called before the first event.
     virtual Driven begin() = 0;
@@ -71,6 +72,7 @@ private:
     RunWatch* watch_;
     std::optional<Driven> driven_;
     End end_ = End::complete;
+    bool is_watched_ = false;  // by an observer or by conditions
     std::uint64_t harness_events_ = 0;
     std::uint64_t next_review_ = 0;  // the number of an event
 };

@@ -83,8 +83,8 @@ void Machines::write_in_flight(StateTree& out) const {
         auto const found = due.find({kind, target, static_cast<std::uint32_t>(slot)});
         return found == due.end()
                    ? "held up"
-                   : fmt::format("due at {}.{:06} s", found->second.nanoseconds() / 1'000'000'000,
-                                 found->second.nanoseconds() / 1'000 % 1'000'000);
+                   : "due in " + value_text(MeasureUnit::duration,
+                                            (found->second - run().now()).nanoseconds());
     };
     out.open("in_flight");
     for (const auto& [slot, datagram] :

@@ -15,8 +15,16 @@ PhasedRun::PhasedRun(const RunConfig& drawn, std::uint32_t clients, Trace& to)
               config.latency, config.client_latency, scheduler},
       faults{config, scheduler, trace},
       workload{context()} {
+    network.set_zones(config.zones, config.zone_latency);
     for (const NodeStart& start : config.starts) {
         scheduler.push(Time{} + start.at, Work{WorkKind::node_start, start.broker - 1, 0, 0});
+    }
+}
+
+void PhasedRun::connect(const FaultReach& reach, const reports::History& history) {
+    faults.connect(reach);
+    if (!ConditionWatch::conditions_of(config).empty()) {
+        conditions = std::make_unique<ConditionWatch>(context(), history);
     }
 }
 

@@ -5,9 +5,11 @@
 // and the system must recover) - drain (every log is read to its end). The judge comes after.
 #pragma once
 
+#include "sim/kernel/condition_watch.h"
 #include "sim/kernel/workload.h"
 
 #include <functional>
+#include <memory>
 #include <string>
 
 namespace brokersim {
@@ -43,6 +45,7 @@ public:
     VirtualNetwork network;  // a live run uses only its table of links
     FaultEngine faults;
     Workload workload;
+    std::unique_ptr<ConditionWatch> conditions;  // nullptr: the run has none
 
 protected:
     /// Schedules the start of each node. Both references must outlive the run.
@@ -51,6 +54,8 @@ protected:
     [[nodiscard]] RunContext context() {
         return {config, phase, trace, scheduler, network, faults};
     }
+    /// Call before the first event.
+    void connect(const FaultReach& reach, const reports::History& history);
     /// With Phase::run, the faults and the workload begin.
     void enter(Phase next);
     /// behind: as in FaultEngine::end().

@@ -43,7 +43,8 @@ Simulation::Driven Simulation::begin() {
     }
     return {violations_,
             nodes_,
-            {nodes_, nodes_, nodes_, nodes_, admin_, clients_->control(), network, scheduler}};
+            {nodes_, nodes_, nodes_, nodes_, admin_, clients_->control(), network, scheduler},
+            clients_->history()};
 }
 
 void Simulation::after_event() {

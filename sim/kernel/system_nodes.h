@@ -57,6 +57,11 @@ public:
     [[nodiscard]] std::vector<std::uint32_t> voters_of(std::uint32_t partition) const override;
     [[nodiscard]] std::vector<std::uint32_t> hosts_in_role(TargetKind role,
                                                            std::uint32_t partition) const override;
+    [[nodiscard]] std::vector<std::uint32_t> in_sync_of(std::uint32_t partition) const override;
+    [[nodiscard]] std::optional<std::uint64_t> log_end(std::uint32_t host,
+                                                       std::uint32_t partition) const override;
+    [[nodiscard]] std::optional<std::int64_t> shown_by(std::uint32_t host,
+                                                       std::string_view name) const override;
     [[nodiscard]] std::optional<PartitionView> partition_view(
         std::uint32_t partition) const override;
     [[nodiscard]] broker::Member member(std::uint32_t host) const override {

@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <charconv>
 #include <ranges>
 
 namespace brokersim {
@@ -64,6 +65,43 @@ std::vector<std::uint32_t> SystemNodes::hosts_in_role(TargetKind role,
     return {std::ranges::min(followers, {}, [&](std::uint32_t host) {
         return run_.logs[partition].log(host + 1).last();
     })};
+}
+
+std::vector<std::uint32_t> SystemNodes::in_sync_of(std::uint32_t partition) const {
+    // No fact tells them, so they are the running voters that have what the leader has committed.
+    std::optional<std::uint32_t> const leader = leader_of(partition);
+    const ReportedLogs& copies = run_.logs[partition];
+    std::vector<std::uint32_t> hosts = voters_of(partition);
+    std::erase_if(hosts, [&](std::uint32_t host) {
+        return !leader || !is_serving(host) ||
+               copies.log(host + 1).last() < copies.log(*leader + 1).committed;
+    });
+    return hosts;
+}
+
+std::optional<std::uint64_t> SystemNodes::log_end(std::uint32_t host,
+                                                  std::uint32_t partition) const {
+    return is_serving(host) ? std::optional{run_.logs[partition].log(host + 1).last()}
+                            : std::nullopt;
+}
+
+std::optional<std::int64_t> SystemNodes::shown_by(std::uint32_t host, std::string_view name) const {
+    struct View final : sys::StateView {
+        void add(std::string_view key, std::string_view value) override {
+            if (std::int64_t number = 0;
+                key == wanted &&
+                std::from_chars(value.begin(), value.end(), number).ptr == value.end()) {
+                found = number;
+            }
+        }
+        std::string_view wanted;
+        std::optional<std::int64_t> found;
+    } view;
+    view.wanted = name;
+    if (nodes_[host].life.process) {
+        nodes_[host].life.process->show_state(view);
+    }
+    return view.found;
 }
 
 std::optional<ReplicaSet> SystemNodes::newest_members(std::uint32_t partition) const {

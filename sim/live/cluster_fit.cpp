@@ -38,6 +38,11 @@ void fit_to_topic(RunConfig& config, const std::string& name, std::uint32_t part
 
 void fit_to_cluster(RunConfig& config, const ClusterShape& cluster) {
     std::uint32_t const brokers = cluster.brokers;
+    for (Zone& zone : config.zones) {  // clients have no place in a real cluster
+        std::erase_if(zone.members, [&](std::uint32_t member) {
+            return member >= std::min(brokers, config.brokers);
+        });
+    }
     config.brokers = brokers;
     if (config.offsets_partition) {  // the cluster has a topic of its own for offsets
         std::erase_if(config.topics, [](const broker::TopicConfig& topic) {

@@ -62,10 +62,22 @@ Source source_of(const LiveCommand& command) {
 class Timeline final : public TraceSink {
 public:
     void line(std::uint64_t /*event*/, Time time, std::string_view what) override {
-        text +=
-            fmt::format("{:>10.3f} s  {}\n", static_cast<double>(time.nanoseconds()) / 1e9, what);
+        origin_ = what == "-- run" ? time : origin_;
+        lines_.emplace_back(time, what);
     }
-    std::string text;
+    /// The times count from the start of the run phase, if it has begun.
+    [[nodiscard]] std::string text() const {
+        std::string text;
+        for (const auto& [time, what] : lines_) {
+            text += fmt::format("{:>10.3f} s  {}\n",
+                                static_cast<double>((time - origin_).nanoseconds()) / 1e9, what);
+        }
+        return text;
+    }
+
+private:
+    std::vector<std::pair<Time, std::string>> lines_;
+    Time origin_;
 };
 
 class Rounds {
@@ -177,13 +189,13 @@ private:
             LiveOutcome played = plan.obstacles.empty()
                                      ? play_on_stage(plan, seed, folder, timeline)
                                      : refused(plan, seed);
-            finish(number, folder, played, timeline.text);
+            finish(number, folder, played, timeline.text());
             end_if_unfit(played);
             return;
         } catch (const CommandError& error) {
             fail(error.code, error.what());
-            if (!timeline.text.empty()) {
-                (void)write_file(folder + "/timeline.txt", timeline.text);
+            if (!timeline.text().empty()) {
+                (void)write_file(folder + "/timeline.txt", timeline.text());
             }
         } catch (const std::filesystem::filesystem_error& error) {
             fail(ExitCode::environment, error.what());

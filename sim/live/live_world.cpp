@@ -35,8 +35,9 @@ LiveWorld::LiveWorld(const LiveRound& played, Trace& to)
       clients{setting, stage, observations},
       groups{setting, stage, observations},
       members{setting, stage.brokers->addresses(), groups, round.earlier, observations} {
-    faults.connect({cluster, hosts, hosts, hosts, cluster, clients, network, scheduler, nullptr,
-                    nullptr, &cluster, config.members.empty() ? nullptr : &members});
+    connect({cluster, hosts, hosts, hosts, cluster, clients, network, scheduler, nullptr, nullptr,
+             &cluster, config.members.empty() ? nullptr : &members},
+            recorder.history());
     stage.brokers->during_commands([this] { turn_during_command(); });
 }
 
@@ -66,6 +67,9 @@ void LiveWorld::turn() {
     play_until(real_time());
     hosts.look();
     poll_clients();
+    if (conditions != nullptr) {
+        conditions->look(0);
+    }
     Duration const free = std::min(scheduler.next_time() - scheduler.now(), turn_max);
     if (stage.proxies != nullptr) {
         stage.proxies->work(free);

@@ -47,10 +47,11 @@ bool hides_source(std::string_view event, LivePlace place) {
     return event == "producer_expired" || (contains(answers, event) && place != LivePlace::local);
 }
 
-bool is_seen_role(TargetKind target) {
-    return target != TargetKind::candidate && target != TargetKind::learner &&
-           target != TargetKind::lagging && target != TargetKind::tiebreaker &&
-           target != TargetKind::former_leader;
+bool is_seen_role(const Target& of) {
+    TargetKind const target = of.kind;
+    return std::ranges::all_of(of.parts, is_seen_role) && target != TargetKind::candidate &&
+           target != TargetKind::learner && target != TargetKind::lagging &&
+           target != TargetKind::tiebreaker && target != TargetKind::former_leader;
 }
 
 bool names_offsets(std::string_view text) {
@@ -91,7 +92,7 @@ std::optional<LiveFit::Gap> gap_of(const Element& element, const RunConfig& conf
     if (element.only != 0) {
         return {{"only", "a proxy does not know the kinds of messages"}};
     }
-    if (!is_seen_role(element.target.kind) ||
+    if (!is_seen_role(element.target) ||
         (element.target.kind == TargetKind::source && hides_source(element.trigger.event, place))) {
         return {{"roles", "nothing outside shows which broker is " + element.target.text}};
     }
@@ -139,12 +140,33 @@ public:
         adapted_.lacks_faults = adapted_.lacks_faults && adapted_.obstacles.empty();
     }
     void take_steps() {
-        for (const StepConfig& step : adapted_.config.steps) {
+        for (StepConfig& step : adapted_.config.steps) {
             if (!is_visible(step.trigger, place_)) {
                 meet({"events", fmt::format("step \"{}\": nothing outside shows the event {}",
                                             step.id, step.trigger.event)});
+                step.trigger.event = is_condition(step.trigger.event) ? "" : step.trigger.event;
             }
         }
+    }
+    /// Keeps those that clients can see, and whose fault is played.
+    void take_expectations() {
+        RunConfig& config = adapted_.config;
+        std::erase_if(config.expectations, [&](const Expectation& one) {
+            auto const is_played = [&](const Cue& cue) {
+                return cue.id.empty() || std::ranges::contains(config.plan, cue.id, &Element::id) ||
+                       std::ranges::contains(config.steps, cue.id, &StepConfig::id);
+            };
+            bool const has_fault = is_played(one.after) && is_played(one.until_cue);
+            bool const is_seen = is_seen_by_clients(one.condition.row->measure) &&
+                                 !names_offsets(one.condition.text) && !one.after.condition &&
+                                 !one.until_cue.condition;
+            if (!is_seen || !has_fault) {
+                note(fmt::format("not judged, because {}: {}",
+                                 is_seen ? "its fault is left out" : "no client sees it",
+                                 one.text()));
+            }
+            return !is_seen || !has_fault;
+        });
     }
     /// Hides the offsets topic from the run, which must neither write nor read it.
     void take_groups() {
@@ -179,6 +201,10 @@ public:
             }
             if (topic.retention_time == Duration{}) {
                 topic.retention_time = usual.retention_time;
+            }
+            if (place_ != LivePlace::local && !std::exchange(topic.replicas, {}).empty()) {
+                meet({"replicas",
+                      fmt::format("topic {}: the cluster places its replicas itself", topic.name)});
             }
             if (topic.first_offset != broker::Offset{}) {
                 meet({"first_offset",
@@ -268,6 +294,7 @@ Adapted adapt_to_machines(const Scenario& scenario, RunConfig config, LivePlace 
     adapter.take_plan();
     adapter.take_steps();
     adapter.take_topics();
+    adapter.take_expectations();
     if (place == LivePlace::local) {
         adapter.take_knobs(scenario.tuning);
     } else if (!scenario.tuning.knobs.empty()) {

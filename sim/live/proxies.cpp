@@ -49,7 +49,9 @@ Proxies::Proxies(const Setting& setting, std::function<void(std::uint32_t)> on_a
     : setting_{setting},
       on_arrival_{std::move(on_arrival)},
       times_{setting.config.seed, setting.config.latency, setting.config.client_latency,
-             setting.scheduler, setting.network.links()} {}
+             setting.scheduler, setting.network.links()} {
+    times_.set_zones(setting.config.zones, setting.config.zone_latency);
+}
 
 std::uint16_t Proxies::reserve_port() {
     auto port = broker::posix::bind_port(context_, {"127.0.0.1", 0});
@@ -72,10 +74,8 @@ std::uint16_t Proxies::open(std::optional<std::uint32_t> from, std::uint32_t bro
 // -------------------------------------------------------------------------------------------------
 // Links
 
-std::uint32_t Proxies::ends_of(const Flow& flow) const {
-    std::uint32_t const brokers = setting_.config.brokers;
-    return (flow.from < brokers ? broker_bit(flow.from) : 0U) |
-           (flow.to < brokers ? broker_bit(flow.to) : 0U);
+std::uint64_t Proxies::ends_of(const Flow& flow) {
+    return member_bit(flow.from) | member_bit(flow.to);
 }
 
 bool Proxies::is_held(const Flow& flow) {
@@ -97,7 +97,7 @@ bool Proxies::is_held(const Flow& flow) {
 
 void Proxies::enqueue(Flow& flow, std::string_view bytes) {
     Links& links = setting_.network.links();
-    std::uint32_t const ends = ends_of(flow);
+    std::uint64_t const ends = ends_of(flow);
     links.count_wanted(flow.from, flow.to);
     bool const between_brokers = std::max(flow.from, flow.to) < setting_.config.brokers;
     Time due = between_brokers ? times_.arrival(times_.draw(flow.from, flow.to), ends, 0)

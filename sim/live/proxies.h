@@ -97,7 +97,7 @@ private:
     [[nodiscard]] bool is_asked_by(std::uint32_t client, const Relay& relay) const;
     /// Whether a partition or a clog fault blocks the flow now.
     bool is_held(const Flow& flow);
-    [[nodiscard]] std::uint32_t ends_of(const Flow& flow) const;
+    [[nodiscard]] static std::uint64_t ends_of(const Flow& flow);
     [[nodiscard]] Duration until_due(Duration timeout) const;
 
     Setting setting_;

@@ -53,6 +53,9 @@ void stretch(RunConfig& config, double factor) {
     for (StepConfig& step : config.steps) {
         multiply.all(step.trigger, step.interval);
     }
+    for (Expectation& expectation : config.expectations) {
+        multiply.all(expectation.from, expectation.until);
+    }
     for (ProducerConfig& producer : config.producers) {
         multiply.all(producer.request_timeout, producer.ack_timeout, producer.delivery_timeout);
     }

@@ -168,8 +168,7 @@ ProcessClock::Reading ProcessClock::read() {
 }
 
 std::string Hang::text() const {
-    return fmt::format("event {} does not end, at {}.{:03} s: {}", event, time_ns / second_ns,
-                       time_ns % second_ns / 1'000'000,
+    return fmt::format("event {} does not end: {}", event,
                        work_text(static_cast<std::uint8_t>(kind), target));
 }
 

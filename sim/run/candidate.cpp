@@ -88,7 +88,35 @@ void Candidates::replace(const Scenario& candidate) {
     }
 }
 
+bool Candidates::holds_without_faults(const Scenario& scenario, std::uint64_t seed) const {
+    std::vector<Element> const none;
+    return std::ranges::any_of(
+        play(scenario, seed, {.plan = &none}, nullptr).measured, [this](const Measured& one) {
+            return one.expectation.text() == options_.expectation->expectation.text() &&
+                   one.outcome == Measured::Outcome::held;
+        });
+}
+
+bool Candidates::is_unmet_demand(const Scenario& original) {
+    needs_faults_ = holds_without_faults(original, seed_);
+    if (needs_faults_ || !options_.expectation->is_demand()) {
+        return false;
+    }
+    for (const ScriptElement& fault : original.faults.script) {
+        if (!fault.may_miss) {
+            staying_.insert(fault.id);
+        }
+    }
+    return true;
+}
+
 std::optional<Scenario> Candidates::as_read(const Scenario& candidate) const {
+    auto const is_there = [&](const std::string& id) {
+        return std::ranges::contains(candidate.faults.script, id, &Element::id);
+    };
+    if (!std::ranges::all_of(staying_, is_there)) {
+        return std::nullopt;
+    }
     return parse_scenario_text(options_.path, write_scenario(candidate)).scenario;
 }
 
@@ -160,6 +188,13 @@ Candidates::Match Candidates::match(const Scenario& scenario, std::uint64_t seed
     }
     if (std::string const bug = bug_of(scenario, run, std::move(timeline)); bug != bug_) {
         return may_lack_time || result_.others.contains(bug) ? Match::none : Match::other;
+    }
+    if (const Measured* const broken = run.broken_expectation();
+        options_.expectation &&
+        (broken == nullptr ||
+         broken->expectation.text() != options_.expectation->expectation.text() ||
+         (needs_faults_ && !holds_without_faults(scenario, seed)))) {
+        return Match::none;
     }
     bool const is_explained =
         !options_.mechanism || run.symptoms.front().mechanisms.contains(*options_.mechanism);

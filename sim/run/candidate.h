@@ -38,6 +38,10 @@ public:
     /// Like attempt_same_seed(), but also runs after a stop request. For final edits to the result.
     void replace(const Scenario& candidate);
 
+    /// Call before the first attempt, with ShrinkOptions::expectation. Returns whether that breaks
+    /// without any fault, because it asks that something happens. All scripted faults then stay.
+    bool is_unmet_demand(const Scenario& original);
+
     [[nodiscard]] const Scenario& best() const { return result_.scenario; }
     [[nodiscard]] const RunResult& run() const { return run_; }
     [[nodiscard]] std::uint64_t seed() const { return seed_; }
@@ -52,6 +56,8 @@ private:
     /// The candidate after writing and parsing it. Empty if it is invalid, for example because it
     /// refers to a removed part.
     [[nodiscard]] std::optional<Scenario> as_read(const Scenario& candidate) const;
+    /// Whether ShrinkOptions::expectation holds if the scenario has no faults.
+    [[nodiscard]] bool holds_without_faults(const Scenario& scenario, std::uint64_t seed) const;
     /// The events and the virtual time that no candidate may exceed.
     [[nodiscard]] ShrinkSize longest() const;
     /// Plays a candidate. With Grow::no, ends it once it takes more events than the best one.
@@ -81,7 +87,9 @@ private:
     ShrinkResult& result_;
     RunResult run_;
     std::set<std::tuple<std::uint64_t, std::uint64_t, Grow>> rejected_;  // scenario hash, seed
-    RuleSet other_rules_;  // the rules that the runs in ShrinkResult::others violated first
+    RuleSet other_rules_;        // the rules that the runs in ShrinkResult::others violated first
+    bool needs_faults_ = false;  // to break ShrinkOptions::expectation
+    std::set<std::string> staying_;  // ids of faults
     bool stopped_ = false;
 };
 

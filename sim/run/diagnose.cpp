@@ -107,22 +107,10 @@ bool fails_alike(const Scenario& scenario, const RunOptions& options, const RunR
 /// Whether the failure is a lack of progress.
 bool has_stalled(const RunResult& result) {
     const std::string& rule = result.violated.front();
-    return (result.stuck && result.stuck->id == rule) || rule == name_of(Rule::l12) ||
+    const Measured* const broken = result.broken_expectation();
+    return (result.stuck && result.stuck->id == rule) ||
+           (broken != nullptr && !broken->is_demand()) ||
            result.diagnosis.exhibit.kind == reports::Exhibit::Kind::replicas;
-}
-
-/// Gives an event to each violation that was found in the history, and so has only a time.
-void date_violations(const LogRecorder& log, RunResult& result) {
-    for (Violation& violation : result.violations) {
-        if (violation.event == 0) {
-            log.moments.for_each([&](const reports::Moment& moment) {
-                if (moment.count > 0 &&
-                    (violation.event == 0 || moment.time_ns <= violation.time.nanoseconds())) {
-                    violation.event = moment.event;
-                }
-            });
-        }
-    }
 }
 
 /// Adds a violation behind the other moments of its event.
@@ -193,10 +181,10 @@ reports::Timeline excerpt_for(const Scenario& scenario, const RunResult& result,
 /// and where rules were violated.
 reports::Timeline timeline_of(const Scenario& scenario, RunResult& result, const LogRecorder& log,
                               const std::optional<ExcerptOptions>& excerpt) {
-    date_violations(log, result);
     reports::Timeline timeline = excerpt && log.moments.size() >= excerpt->rows_min
                                      ? excerpt_for(scenario, result, log, *excerpt)
                                      : log.timeline();
+    timeline.origin_ns = result.origin_ns;
     for (reports::Fault& fault : timeline.faults) {
         if (auto const line = std::ranges::find(result.faults, fault.id, &FaultLine::id);
             line != result.faults.end()) {
@@ -266,8 +254,8 @@ reports::NeededFaults needed_faults(const Scenario& scenario, const RunOptions& 
         if (std::ranges::contains(needed.ids, fault.id)) {
             needed.sentences.push_back(fmt::format(
                 "{}{}{} at {}{} ({})", fault.kind, fault.target.empty() ? "" : " on ", fault.target,
-                reports::seconds_text(fault.time_ns),
-                fault.end_ns > fault.time_ns ? " until " + reports::seconds_text(fault.end_ns) : "",
+                timeline.time_text(fault.time_ns),
+                fault.end_ns > fault.time_ns ? " until " + timeline.time_text(fault.end_ns) : "",
                 fault.meaning));
             needed.last_event = fault.event;
         }

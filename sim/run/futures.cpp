@@ -48,6 +48,7 @@ public:
         }
         narrow();
         curve_.is_stopped = stops();
+        curve_.origin_ns = begins_.nanoseconds();
         return std::move(curve_);
     }
 

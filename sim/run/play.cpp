@@ -62,6 +62,9 @@ RunResult play(const Scenario& scenario, std::uint64_t seed, const RunOptions& o
     if (options.plan != nullptr) {
         config.plan = *options.plan;
     }
+    if (options.surveys) {
+        add_survey(config);
+    }
     Trace trace{options.sink, observer};
     if (options.keep_states) {
         trace.keep_states(options.states_max);

@@ -114,6 +114,17 @@ reports::FaultTally tally_of(const FaultCount& count) {
     return {count.scheduled, count.fired, count.due, count.effective};
 }
 
+const Measured* RunResult::broken_expectation() const {
+    const Measured* first = nullptr;
+    for (const Measured& one : measured) {
+        if (one.is_binding() && one.outcome == Measured::Outcome::broken &&
+            (first == nullptr || one.broken_at < first->broken_at)) {
+            first = &one;
+        }
+    }
+    return !violated.empty() && violated.front() == name_of(Rule::l12) ? first : nullptr;
+}
+
 bool RunResult::violates(std::string_view property) const {
     auto const has = [this](std::string_view id) {
         return std::find(violated.begin(), violated.end(), id) != violated.end();

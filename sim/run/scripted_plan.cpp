@@ -63,6 +63,10 @@ Scenario with_script(const Scenario& scenario, const std::vector<Element>& plan,
     }
     RunConfig const drawn = draw_run(scenario, seed);
     scripted.cluster.brokers = Distribution::fixed(drawn.brokers);
+    if (scenario.cluster.zones.empty()) {
+        scripted.cluster.zone_count = Distribution::fixed(std::ssize(drawn.zones));
+        scripted.cluster.zone_latency = Distribution::fixed(drawn.zone_latency.nanoseconds());
+    }
     for (std::size_t topic = 0; topic < scripted.cluster.topics.size(); ++topic) {
         scripted.cluster.topics[topic].partitions =
             Distribution::fixed(drawn.topics[topic].partitions);

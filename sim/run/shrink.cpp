@@ -544,6 +544,7 @@ void reduce_cluster(Candidates& candidates) {
                 topic.replication_factor && topic.replication_factor->largest() > value;
             if (wide) {
                 topic.replication_factor = Distribution::fixed(value);
+                topic.replicas.clear();
             }
             if (topic.min_insync_replicas.largest() > value) {
                 topic.min_insync_replicas = Distribution::fixed(0);
@@ -591,7 +592,8 @@ bool start(Candidates& candidates, const Scenario& first, const ShrinkOptions& o
         }
     }
     std::optional<Scenario> const shorter =
-        violated_at ? ended_after(fixed, candidates.seed(), *violated_at) : std::nullopt;
+        violated_at && !options.expectation ? ended_after(fixed, candidates.seed(), *violated_at)
+                                            : std::nullopt;
     if ((shorter && candidates.attempt_same_seed(*shorter)) ||
         candidates.attempt_same_seed(fixed)) {
         return true;
@@ -645,6 +647,7 @@ ShrinkResult shrink(const Scenario& scenario, const std::vector<Element>& plan, 
     Candidates candidates{seed, bug, options, result};
     Scenario first = as_starting_point(scenario, plan, seed, bug);
     first.path = options.path;
+    bool const keeps_activity = options.expectation && candidates.is_unmet_demand(first);
     result.started = start(candidates, first, options);
     if (!result.started) {
         return result;
@@ -655,19 +658,26 @@ ShrinkResult shrink(const Scenario& scenario, const std::vector<Element>& plan, 
     bool is_stable = false;
     for (int round = 0; round < rounds_max && !is_stable && !candidates.stopped(); ++round) {
         std::uint64_t const before = candidates.best().hash;
-        // These come first, because they make all later attempts cheaper.
-        end_after_violation(candidates);
-        limit_settle_phase(candidates);
-        reduce_rate(candidates);
+        if (!keeps_activity) {  // these come first, because they make all later attempts cheaper
+            end_after_violation(candidates);
+            limit_settle_phase(candidates);
+            reduce_rate(candidates);
+        }
         reduce_kinds(candidates);
         reduce_plan(candidates);
         let_faults_miss(candidates);
         place_faults(candidates);
-        shorten_gaps(candidates);
-        reduce_workload(candidates);
-        reduce_groups(candidates);
-        reduce_cluster(candidates);
-        reduce_time(candidates);
+        if (!keeps_activity) {
+            shorten_gaps(candidates);
+            reduce_workload(candidates);
+            reduce_groups(candidates);
+        }
+        if (!options.expectation) {
+            reduce_cluster(candidates);
+        }
+        if (!keeps_activity) {
+            reduce_time(candidates);
+        }
         reduce_settings(candidates);
         is_stable = candidates.best().hash == before;
     }

@@ -11,6 +11,7 @@
 
 #include "broker_core/base/time.h"
 #include "scenarios/src/format/scenario.h"
+#include "sim/rules/measured.h"
 #include "sim/rules/mechanism.h"
 
 #include <cstdint>
@@ -65,6 +66,9 @@ struct ShrinkOptions {
     /// If set, this mechanism must explain the first violation of every candidate, since two bugs
     /// can share a signature.
     std::optional<Mechanism> mechanism;
+    /// If the original fails with this expectation. Doing less breaks many an expectation without
+    /// any bug, so the cluster stays, and a candidate must need its faults if the original did.
+    std::optional<Measured> expectation;
     /// When the original first violated an invariant. The first attempt ends soon after.
     std::optional<broker::Time> violated_at;
     /// The ids of faults that are known to suffice. The first attempt has only those.

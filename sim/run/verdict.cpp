@@ -177,28 +177,35 @@ void collect_faults(const std::vector<ElementState>& elements, RunResult& result
     }
 }
 
-/// Finds the longest time without an acknowledgement, and checks its bound (L12).
-void collect_ack_gap(const ExpectSpec& expect, const reports::History& history, RunResult& result) {
-    result.ack_gap = reports::longest_ack_gap(history);
-    if (!expect.max_ack_gap) {
-        return;
+/// Adds a violation of L12 for each expectation that the run has broken.
+void collect_expectations(ConditionWatch& conditions, RunResult& result) {
+    result.measured = conditions.finish();
+    for (const Measured& one : result.measured) {
+        result.checks.add(
+            Rule::l12, one.is_binding() && one.outcome != Measured::Outcome::not_evaluated ? 1 : 0);
+        if (one.is_binding() && one.outcome == Measured::Outcome::broken) {
+            result.violations.push_back({.id = std::string{name_of(Rule::l12)},
+                                         .text = fmt::format("{}; the scenario expects {}",
+                                                             one.text, one.expectation.text()),
+                                         .event = one.event,
+                                         .time = one.broken_at,
+                                         .detail = one.expectation.condition.name});
+        }
     }
-    result.checks.add(Rule::l12);
-    if (result.ack_gap.length_ns() > expect.max_ack_gap->nanoseconds()) {
-        Violation& violation = result.violations.emplace_back();
-        violation.id = name_of(Rule::l12);
-        violation.detail = "ack_gap";
-        violation.time = Time{} + Duration{result.ack_gap.from_ns} + *expect.max_ack_gap;
-        violation.text =
-            fmt::format("{} acknowledged nothing for {} ms; the scenario allows {} ms",
-                        result.ack_gap.partition, result.ack_gap.length_ns() / 1'000'000,
-                        expect.max_ack_gap->nanoseconds() / 1'000'000);
-    }
+    auto const is_expectation = [](const Violation& one) { return one.id == name_of(Rule::l12); };
+    std::ranges::stable_sort(std::ranges::find_if(result.violations, is_expectation),
+                             result.violations.end(), {}, &Violation::time);
 }
 
 void collect_violated(RunResult& result) {
+    // A broken rule may explain a broken expectation, so that comes last.
+    bool has_broken_expectation = false;
     for (const Violation& violation : result.violations) {
-        add_once(result.violated, violation.id);
+        if (violation.id == name_of(Rule::l12)) {
+            has_broken_expectation = true;
+        } else {
+            add_once(result.violated, violation.id);
+        }
     }
     for (const reports::Finding& finding : result.judgement.anomalies) {
         add_once(result.violated, reports::code_name(finding.code));
@@ -208,6 +215,9 @@ void collect_violated(RunResult& result) {
     }
     if (result.stuck) {
         add_once(result.violated, result.stuck->id);
+    }
+    if (has_broken_expectation) {
+        add_once(result.violated, name_of(Rule::l12));
     }
 }
 
@@ -338,6 +348,8 @@ void judge_run(const Scenario& scenario, const RunOptions& options, const Phased
     result.drawn = run.config.drawn_values;
     result.events = run.scheduler.events();
     result.virtual_ns = run.scheduler.now().nanoseconds();
+    result.origin_ns = run.faults.began() == Time::never() ? run.config.warm_up.nanoseconds()
+                                                           : run.faults.began().nanoseconds();
     result.asked = run.workload.asked();
     result.never_sent = run.workload.left_over() + counts.never_sent;
     result.retries = counts.retries;
@@ -351,7 +363,10 @@ void judge_run(const Scenario& scenario, const RunOptions& options, const Phased
             result.add_void(VoidReason::broken_accounting,
                             "broken accounting: " + judgement.error().text);
         }
-        collect_ack_gap(scenario.expect, history, result);
+        result.ack_gap = reports::longest_ack_gap(history);
+        if (run.conditions != nullptr) {
+            collect_expectations(*run.conditions, result);
+        }
     }
     // Assesses how far the history can be trusted only if a report will be printed.
     if (result.judged &&
@@ -359,7 +374,8 @@ void judge_run(const Scenario& scenario, const RunOptions& options, const Phased
         result.trust = reports::assess_trust(history, result.judgement);
     }
     if (options.full_report) {
-        result.send_rates = reports::send_rates(history, result.ack_gap.partition);
+        result.send_rates =
+            reports::send_rates(history, result.ack_gap.partition, result.origin_ns);
     }
     if (options.history_json != nullptr) {
         *options.history_json = reports::history_text_within(history, options.history_bytes_max);
@@ -395,6 +411,14 @@ void decide(const Scenario& scenario, const PhasedRun& run, const reports::Histo
                                             history, ending.faults_excuse);
         !unstored.empty()) {
         reasons.push_back(std::move(unstored));
+    }
+    for (const Measured& one : result.measured) {
+        // max_ack_gap asks nothing of a run in which no message waited.
+        if (one.is_binding() && one.outcome == Measured::Outcome::not_evaluated &&
+            !one.expectation.is_for_whole_run) {
+            reasons.push_back(
+                fmt::format("{} was never evaluated: {}", one.expectation.text(), one.text));
+        }
     }
     if (!ending.drained) {
         reasons.emplace_back("not every partition was read to its end");

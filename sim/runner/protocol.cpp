@@ -34,6 +34,7 @@ void members(StoredMembers& json, SeedRequest& request) {
     json.sparse("cpu_limit_ns", request.cpu_limit_ns);
     json.sparse("checks", request.wanted.checks);
     json.sparse("details", request.wanted.details);
+    json.sparse("survey", request.wanted.survey);
     json.sparse("json_line", request.wanted.json_line);
     json.sparse("report", request.wanted.report);
     json.sparse("text", request.wanted.text);
@@ -51,6 +52,14 @@ void members(StoredMembers& json, SeedOutcome::Fault& fault) {
     json.required("fate", fault.fate);
 }
 
+void members(StoredMembers& json, SeedOutcome::Value& one) {
+    json.required("name", one.name);
+    json.required("expected", one.is_expected);
+    json.required("unit", one.unit);
+    json.required("outcome", one.outcome);
+    json.sparse("value", one.value);
+}
+
 /// The line of a result file, with more members.
 void members(StoredMembers& json, SeedOutcome& outcome) {
     members(json, outcome.result);
@@ -60,6 +69,7 @@ void members(StoredMembers& json, SeedOutcome& outcome) {
     counts_member(json, "probe_counts", outcome.details.probes);
     json.sparse("notes", outcome.details.notes);
     json.sparse("unstarted_steps", outcome.details.unstarted_steps);
+    json.sparse_list("values", outcome.details.values);
     json.sparse("report", outcome.report);
     json.sparse("text", outcome.text);
     json.sparse("feedback", outcome.feedback);
@@ -85,6 +95,7 @@ RunOptions SeedRequest::options() const {
     RunOptions options;
     options.checks.invariants = net != "history";
     options.judge = net != "invariants";
+    options.surveys = wanted.survey;
     return options;
 }
 

@@ -20,6 +20,7 @@ namespace brokersim {
 struct Wanted {
     bool checks = false;   // SeedResult::checks
     bool details = false;  // SeedOutcome::Details
+    bool survey = false;   // RunOptions::surveys
     bool json_line = false;
     bool report = false;
     bool text = false;       // only if the run does not pass
@@ -61,11 +62,20 @@ struct SeedOutcome {
         bool is_scripted = false;
         ElementFate fate = ElementFate::scheduled;
     };
+    /// Of a Measured.
+    struct Value {
+        std::string name;
+        bool is_expected = false;
+        MeasureUnit unit = MeasureUnit::count;
+        Measured::Outcome outcome = Measured::Outcome::held;
+        std::optional<std::int64_t> value;
+    };
     struct Details {
         std::vector<Fault> faults;
         reports::CheckCounts probes;     // how often each was reached
         std::vector<std::string> notes;  // RunResult::notes_hit
         std::vector<std::string> unstarted_steps;
+        std::vector<Value> values;
     };
 
     reports::SeedResult result;

@@ -6,6 +6,7 @@
 #include "files/installation.h"
 #include "reports/diagnosis/diagnosis.h"
 #include "reports/diagnosis/headline.h"
+#include "scenarios/src/format/run_config.h"
 #include "sim/engine/check_tripped.h"
 #include "sim/findings/bundle.h"
 #include "sim/findings/run_text.h"
@@ -93,6 +94,17 @@ reports::SeedResult seed_result_of(const Scenario& scenario, const RunOptions& o
     }
 
     seed.sometimes = sometimes_reached(scenario, run);
+    for (const Measured& one : run.measured) {
+        if (!one.is_binding() && !one.expectation.only_measures) {
+            seed.shares.push_back(
+                {.that = one.expectation.text(),
+                 .at_least_ppb = one.expectation.in_seeds.parts_per_billion,
+                 .seeds_min = std::min(scenario.run.seed_count, seeds_to_judge_reach),
+                 .seeds = 1,
+                 .held = one.outcome == Measured::Outcome::held ? 1U : 0U,
+                 .missed_in = run.seed});
+        }
+    }
     return seed;
 }
 SeedOutcome::Details details_of(const RunResult& run) {
@@ -107,6 +119,11 @@ SeedOutcome::Details details_of(const RunResult& run) {
     for (const FaultLine& fault : run.faults) {
         details.faults.push_back(
             {fault.id, std::string{name_of(fault.kind)}, fault.scripted, fault.fate});
+    }
+    for (const Measured& one : run.measured) {
+        const Expectation& of = one.expectation;
+        details.values.push_back({of.only_measures ? of.condition.text : of.text(),
+                                  !of.only_measures, one.unit, one.outcome, one.value});
     }
     return details;
 }
@@ -171,7 +188,8 @@ RunResult lost_run(const Scenario& scenario, std::uint64_t seed, const ProcessEn
         .ended_by_watch = true,
         .events = end.at.event,
         .virtual_ns = end.at.time_ns,
-        .violations = {violation}};
+        .violations = {violation},
+        .origin_ns = draw_run(scenario, seed).warm_up.nanoseconds()};
 }
 
 SeedOutcome outcome_of(const SeedRequest& request, const Scenario& scenario, const RunResult& run,

@@ -15,9 +15,6 @@
 namespace brokersim {
 namespace {
 
-/// With fewer seeds than this, a probe or the effect of a fault may be missed by chance.
-constexpr std::uint64_t seeds_to_judge_reach = 50;
-
 bool is_of_liveness(std::string_view rule) {
     return std::ranges::count(ids_of_property("liveness"), rule) > 0;
 }
@@ -64,14 +61,17 @@ void expect_patch(Scenario& scenario, const std::string& bug) {
     scenario.plant = bug;
     scenario.expect = {.kind = ExpectSpec::Kind::violates,
                        .violates = std::string{any_property},
-                       .max_ack_gap = scenario.expect.max_ack_gap};
+                       .max_ack_gap = scenario.expect.max_ack_gap,
+                       .that = scenario.expect.that};
     scenario.expect.in_seeds_at_least_ppb = 0;
     scenario.regressions.clear();
 }
 
 Scenario without_bug(Scenario scenario) {
     scenario.plant.clear();
-    scenario.expect = {.holds = {"safety", "liveness"}, .max_ack_gap = scenario.expect.max_ack_gap};
+    scenario.expect = {.holds = {"safety", "liveness"},
+                       .max_ack_gap = scenario.expect.max_ack_gap,
+                       .that = scenario.expect.that};
     scenario.hash = hash_scenario(scenario);
     return scenario;
 }
@@ -124,6 +124,12 @@ ScenarioVerdict judge_seeds(const Scenario& scenario, const reports::ChunkResult
                                        return kind.second.seeds_effective > 0;
                                    });
 
+    for (const reports::ShareSums& share : sums.shares) {
+        if (std::string breach = share.breach(); !breach.empty()) {
+            verdict.broken_shares.push_back(std::move(breach));
+        }
+    }
+
     bool const holds = expect.kind == ExpectSpec::Kind::holds;
     std::uint64_t const needed =
         expect.kind == ExpectSpec::Kind::voids ? sums.seeds : findings_needed(expect, sums.seeds);
@@ -134,7 +140,7 @@ ScenarioVerdict judge_seeds(const Scenario& scenario, const reports::ChunkResult
     bool const has_missed = !verdict.missed.empty() && scenario.plant.empty();
     if (sums.seeds == 0) {
         verdict.code = ExitCode::nothing_ran;
-    } else if (holds ? sums.failed > 0 : sums.expected < needed) {
+    } else if (holds ? sums.failed > 0 || !verdict.broken_shares.empty() : sums.expected < needed) {
         verdict.code = ExitCode::finding;
     } else if (has_missed || (holds && proves_too_little)) {
         verdict.code = ExitCode::inconclusive;

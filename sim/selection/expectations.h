@@ -37,9 +37,13 @@ bool is_expected(const Scenario& scenario, const RunOptions& options, const RunR
 /// just one if `runs` is below the number of seeds for which that share is stated.
 std::uint64_t findings_needed(const ExpectSpec& expect, std::uint64_t runs);
 
+/// With fewer seeds than this, a probe or the effect of a fault may be missed by chance.
+inline constexpr std::uint64_t seeds_to_judge_reach = 50;
+
 struct ScenarioVerdict {
     ExitCode code = ExitCode::ok;
     std::vector<std::string> missed;  // entries of `sometimes` not reached, after enough seeds
+    std::vector<std::string> broken_shares;  // ShareSums::breach() of each
     /// Whether no random fault took effect, although enough seeds had some.
     bool has_only_idle_faults = false;
 };

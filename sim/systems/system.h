@@ -319,6 +319,8 @@ struct Description {
     /// Describes a datagram for the event log; may be empty.
     std::function<std::string(std::string_view message)> describe = {};
     std::vector<Fault> faults = {};
+    /// Whole numbers of Process::show_state() that conditions may name, as SYSTEM.NAME.
+    std::vector<std::string> measurements = {};
 };
 
 }  // namespace brokersim::sys

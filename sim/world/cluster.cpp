@@ -129,6 +129,25 @@ std::vector<std::uint32_t> Cluster::voters_of(std::uint32_t partition) const {
     return voters;
 }
 
+std::vector<std::uint32_t> Cluster::in_sync_of(std::uint32_t partition) const {
+    std::vector<std::uint32_t> hosts;
+    if (const Host* const leader = oracle_.leader_of(PartitionId{partition})) {
+        for (broker::BrokerId const id :
+             leader->node()
+                 ->placement_of(PartitionId{partition}, leader->at(oracle_.now()).now)
+                 .in_sync) {
+            hosts.push_back(id.value() - 1);
+        }
+    }
+    return hosts;
+}
+
+std::optional<std::uint64_t> Cluster::log_end(std::uint32_t host, std::uint32_t partition) const {
+    const broker::Replica* const replica = hosts_[host].serving(PartitionId{partition});
+    return replica == nullptr ? std::nullopt
+                              : std::optional{replica->raft().log().last_index().value()};
+}
+
 std::vector<std::uint32_t> Cluster::hosts_in_role(TargetKind role, std::uint32_t partition) const {
     std::vector<std::uint32_t> hosts;
     if (role == TargetKind::tiebreaker || role == TargetKind::former_leader) {

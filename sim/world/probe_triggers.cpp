@@ -1,6 +1,9 @@
 // Looks only at the probes and facts that some trigger waits for.
 #include "sim/world/probe_triggers.h"
 
+#include "sim/kernel/condition_watch.h"
+#include "sim/kernel/meters.h"
+
 #include <algorithm>
 #include <array>
 
@@ -45,6 +48,11 @@ ProbeTriggers::ProbeTriggers(const RunContext& run)
     }
     for (const StepConfig& step : config.steps) {
         await(step.trigger, true);
+    }
+    for (const Condition& condition : ConditionWatch::conditions_of(config)) {
+        if (condition.row->measure == Measure::event) {
+            await(counter_of(condition), true);
+        }
     }
 }
 

@@ -50,7 +50,8 @@ World::Driven World::begin() {
         oracle_.violations(),
         cluster_,
         {cluster_, cluster_, cluster_, cluster_.disks, cluster_.lives, cluster_.clients, network,
-         scheduler, &cluster_.disks, this, &cluster_.lives, cluster_.clients.members()}};
+         scheduler, &cluster_.disks, this, &cluster_.lives, cluster_.clients.members()},
+        recorder_.history()};
 }
 
 bool World::makes_progress() {

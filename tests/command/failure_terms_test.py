@@ -39,7 +39,7 @@ def test_a_stuck_cluster_shows_its_replicas_and_the_fault_that_it_needs(tmp_path
     path.write_text(json.dumps(scenario))
     text = explained(tmp_path, path)
     assert re.search(r"partition +broker +role +term +log end +commit +voters\n +orders/0 ", text)
-    assert re.search(r"it needs 1 of the run's 2 faults:\n +crash.power on .* at 2\.5", text)
+    assert re.search(r"it needs 1 of the run's 2 faults:\n +crash.power on .* at 0\.5", text)
 
 
 def test_a_scenario_bounds_the_time_without_an_acknowledgement(tmp_path):

@@ -28,6 +28,19 @@ class TestOwnBrokers(Live):
         """Its first correction writes messages a second time when it stops."""
         assert re.search(r"0 lost  29 duplicated", self.live("incident-b-flush-appends-again"))
 
+    def test_zones_and_expectations(self):
+        """brokerd places the replicas, and what clients can see is judged."""
+        text = self.live(scenario(
+            cluster={"brokers": 3, "zones": {"a": ["n1", "n2"], "b": ["n3"]},
+                     "topics": [{"name": "orders", "replication_factor": 2}]},
+            workload={"messages": 100, "rate": "100/s"},
+            faults={"script": [fault("far", "delay", args={"by": "30ms"},
+                                     topology=[["zone(a)"], ["zone(b)"]])]},
+            expect={"that": [{"always": "voters == n1, n3"}, "acked == 100", "max_latency < 60ms",
+                             {"always": "replica_lag <= 1"}]}), code=1)
+        assert 'no client sees it: always "replica_lag <= 1"' in text
+        assert re.findall(r"the scenario expects (.*)", text) == ['at_end "max_latency < 60ms"']
+
     def test_kinds_of_fault(self):
         """Signals and proxies: each fault takes effect, and nothing is lost."""
         script = [

@@ -137,8 +137,8 @@ TEST_CASE("scenarios: a diagnostic is shown with its line and a caret", "[scenar
     2 |   "faults": {"random": {"drop": {"probabilty": 0.02}}}
       |                                  ^^^^^^^^^^^^ at /faults/random/drop/probabilty
       = help: did you mean "probability"?
-      = keys allowed here: enabled, every, probability, events, after, for, target, topology, )"
-          R"(direction, only, args, comment
+      = keys allowed here: enabled, every, from, until, probability, events, after, for, )"
+          R"(target, topology, direction, only, args, comment
 1 error, 0 warnings in 1 file.
 )");
     CHECK(render_json(outcome.diagnostics) ==

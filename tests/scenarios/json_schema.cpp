@@ -66,8 +66,8 @@ public:
 
 private:
     std::string keyword(const std::string& name, const JsonValue& rule) {
-        static const std::set<std::string> ignored = {"$schema",     "title", "description",
-                                                      "definitions", "then",  "else"};
+        static const std::set<std::string> ignored = {
+            "$schema", "title", "description", "definitions", "then", "else", "defaultSnippets"};
         if (ignored.contains(name)) {
             return "";
         }
@@ -87,7 +87,7 @@ private:
         if (name == "minimum" || name == "maximum") {
             return value_.is(Kind::number) ? number(name, rule) : "";
         }
-        if (name == "items" || name == "minItems" || name == "maxItems") {
+        if (name == "items" || name == "minItems" || name == "maxItems" || name == "uniqueItems") {
             return value_.is(Kind::list) ? list(name, rule) : "";
         }
         if (name == "properties" || name == "required" || name == "additionalProperties" ||
@@ -166,6 +166,14 @@ private:
     }
 
     std::string list(const std::string& name, const JsonValue& rule) {
+        if (name == "uniqueItems") {
+            auto const is_repeated = [this](const JsonValue& item) {
+                return std::ranges::count_if(value_.items, [&](const JsonValue& other) {
+                           return equal(item, other);
+                       }) > 1;
+            };
+            return wrong_if(std::ranges::any_of(value_.items, is_repeated), name);
+        }
         if (name != "items") {
             std::size_t const bound = std::stoul(rule.text);
             return wrong_if(

@@ -95,6 +95,9 @@ TEST_CASE("library: a drawn plan can be written as a script", "[scenarios]") {
             pinned.faults.random.clear();
             pinned.faults.script.assign(run.plan.begin(), run.plan.end());
             pinned.cluster.brokers = Distribution::fixed(run.brokers);
+            if (scenario.cluster.zones.empty()) {
+                pinned.cluster.zone_count = Distribution::fixed(std::ssize(run.zones));
+            }
             pinned.run.virtual_time = Distribution::fixed(run.virtual_time.nanoseconds());
             if (!run.members.empty()) {
                 pinned.workload.members = Distribution::fixed(std::ssize(run.members));

@@ -5,7 +5,7 @@
 /// The axis position of each listed event; only those in `visible` take up space.
 function positionsOf(run, visible, toScale) {
     if (toScale) {
-        return Float64Array.from(run.times, (time) => time / 1000);
+        return Float64Array.from(run.times, (time) => (time - run.times[0]) / 1000);
     }
     const positions = new Float64Array(run.times.length);
     let position = 0;

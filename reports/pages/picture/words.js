@@ -1,8 +1,7 @@
 // Describes an event in sentences, for the panel below the picture and for screen readers.
 
 function timeText(microseconds) {
-    const whole = Math.floor(microseconds / 1e6);
-    return `${whole}.${String(microseconds % 1e6).padStart(6, "0")} s`;
+    return `${(microseconds / 1e6).toFixed(6)} s`;
 }
 
 function placeText(node) {

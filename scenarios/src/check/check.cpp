@@ -9,6 +9,7 @@ void check_meaning(Findings& findings, const JsonValue& root, const Scenario& sc
     Meaning m{findings, root, scenario};
     check_system(m);
     check_references(m);
+    check_zones(m);
     check_topics(m);
     check_workload(m);
     check_consumer_groups(m);
@@ -17,6 +18,7 @@ void check_meaning(Findings& findings, const JsonValue& root, const Scenario& sc
     check_faults(m);
     check_effects(m);
     check_expect(m);
+    check_expectations(m);
     check_proof(m);
 }
 

@@ -39,6 +39,8 @@ void check_contact(Meaning& m, const Target& target, const std::string& at) {
         case TargetKind::same:
         case TargetKind::source:
         case TargetKind::rest:
+        case TargetKind::zone:
+        case TargetKind::list:
             break;
     }
     m.error(at, "SCN224",

@@ -54,6 +54,9 @@ void check_target(Meaning& m, const Target& target, const std::string& at,
     if (target.kind == TargetKind::same) {
         check_fault_id(m, target.id, at);
     }
+    for (const Target& part : target.parts) {
+        check_target(m, part, at, has_source);
+    }
 }
 
 /// Reports a fault that waits for itself, directly or through others: it can never happen.
@@ -81,6 +84,9 @@ void check_shape(Meaning& m, Shape shape, const std::string& at) {
         m.error(at, "SCN220", fmt::format("{} needs {} brokers", name_of(shape), least), "",
                 "/cluster/brokers");
     }
+    if (shape == Shape::zone) {
+        check_zone_target(m, plain_target(TargetKind::zone), at);
+    }
     if (shape == Shape::halves && m.good({"/cluster/brokers"}) &&
         can_be_odd(m.scenario.cluster.brokers)) {
         m.error(at, "SCN220", "halves need an even number of brokers", "", "/cluster/brokers");
@@ -106,10 +112,11 @@ void check_groups(Meaning& m, const Element& element, const std::string& at) {
             seen.push_back(target.text);
             nodes += target.kind == TargetKind::node ? 1 : 0;
             rest = rest || target.kind == TargetKind::rest || target.kind == TargetKind::all;
-            members = members || names_members(target);
+            // Zones may be cut from each other while a third one reaches both.
+            members = members || names_members(target) || target.kind == TargetKind::zone;
         }
     }
-    if (members) {
+    if (members || !element.kind->has(Trait::topology)) {
         return;  // a member may be cut off from some brokers, or from all of them
     }
     if (contains(seen, "all") && seen.size() > 1 &&
@@ -128,7 +135,7 @@ void check_scripted(Meaning& m, const ScriptElement& element, const std::string&
         check_target(m, element.target, at + "/target",
                      waits ? source_of({&element.trigger.event, 1}) : HasSource::no);
     }
-    if (element.kind->has(Trait::topology) && m.good({at + "/topology"})) {
+    if (m.good({at + "/topology"})) {
         check_groups(m, element, at + "/topology");
         check_shape(m, element.shape, at + "/topology");
     }
@@ -147,6 +154,16 @@ void check_random(Meaning& m, const RandomFault& random, const std::string& at) 
     if (contains(random.events, "step_done")) {
         m.error(at + "/events", "SCN224", R"(event "step_done" does not belong to a broker)",
                 R"(write the fault in faults.script, with "when")");
+    }
+    for (const std::string& event : random.events) {
+        check_awaited_condition(m, event, at + "/events");
+    }
+    if (m.good({at + "/topology"})) {
+        check_groups(m, random, at + "/topology");
+    }
+    if (Duration const end{m.scenario.run.virtual_time.largest()};
+        m.good({"/run/virtual_time"}) && random.from >= std::min(end, random.until.value_or(end))) {
+        m.error(at + "/from", "SCN205", "the window begins after it or the run phase has ended");
     }
     for (Shape const shape : random.shapes) {
         check_shape(m, shape, at + "/topology");
@@ -203,6 +220,7 @@ void check_fault_id(Meaning& m, const std::string& id, const std::string& at) {
     std::optional<std::string> const near = nearest(id, candidates);
     m.error(at, "SCN223", fmt::format("no fault has the id {}", json_quoted(id)),
             near ? fmt::format("did you mean \"{}\"?", *near) : "");
+    m.correct(at, id, near.value_or(id));
 }
 
 void check_target_exists(Meaning& m, const Target& target, const std::string& at) {
@@ -220,6 +238,9 @@ void check_target_exists(Meaning& m, const Target& target, const std::string& at
         m.error(at, "SCN204",
                 fmt::format("{} does not exist: this scenario may have only {}", target.text,
                             clients.smallest()));
+    }
+    if (target.kind == TargetKind::zone) {
+        return check_zone_target(m, target, at);
     }
     check_group_target(m, target, at);
 }
@@ -247,6 +268,7 @@ void check_trigger(Meaning& m, const Trigger& trigger, const std::vector<DrawnFi
     }
     late(trigger.not_before, at + "/when/not_before");
     check_group_event(m, trigger.event, at + "/when/event");
+    check_awaited_condition(m, trigger.event, at + "/when/event");
     check_offsets_partition(m, trigger.partition_text, at + "/when/partition");
     if (trigger.not_after && *trigger.not_after < trigger.not_before) {
         m.error(at + "/when/not_after", "SCN206",
@@ -321,6 +343,9 @@ std::int64_t fewest_matched(Meaning& m, const Target& target) {
             return 1;
         case TargetKind::minority_third:
             return std::max<std::int64_t>(n / 3, 1);
+        case TargetKind::list:
+            return std::ranges::count(target.parts, TargetKind::node, &Target::kind);
+        case TargetKind::zone:
         case TargetKind::followers:
         case TargetKind::voters:
         case TargetKind::clients:

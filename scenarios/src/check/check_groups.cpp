@@ -120,9 +120,17 @@ void check_group_target(Meaning& m, const Target& target, const std::string& at)
         if (need_members(m, target.text, at)) {
             check_group(m, target.id, target.number, at);
         }
-    } else if (target.kind != TargetKind::same && target.text.ends_with(')')) {
+    } else if (target.kind != TargetKind::same && target.kind != TargetKind::list &&
+               target.text.ends_with(')')) {
         std::size_t const begin = target.text.find('(') + 1;
         check_offsets_partition(m, target.text.substr(begin, target.text.size() - begin - 1), at);
+    }
+}
+
+void check_group_name(Meaning& m, std::string_view what, const std::string& group,
+                      const std::string& at) {
+    if (need_members(m, what, at) && !group.empty()) {
+        check_group(m, group, 0, at);
     }
 }
 

@@ -46,26 +46,18 @@ void allow_keys(Meaning& m, const std::string& at, const key_tables::Table<Spec>
     }
 }
 
-void check_own_event(Meaning& m, std::string_view event, const std::string& at) {
-    bool const is_own = event.starts_with(fmt::format("{}.", system_of(m)));
-    if (std::ranges::contains(system_probes(), event) && !is_own) {
-        refuse(m, at, "the probe " + json_quoted(event), "another system has it");
-    } else if (m.scenario.system != nullptr && !is_own && !event.starts_with("judge.") &&
-               !std::ranges::contains(events_of_systems(), event)) {
-        refuse(m, at, "the event " + json_quoted(event),
-               fmt::format("it has its own probes, and {}", fmt::join(events_of_systems(), ", ")));
-    }
-}
-
 void check_own_target(Meaning& m, const Target& target, const std::string& at) {
     if (m.scenario.system != nullptr && !fits_systems(target.kind)) {
         refuse(m, at, "the target " + json_quoted(target.text), "no fact names that role");
+    }
+    for (const Target& part : target.parts) {
+        check_own_target(m, part, at);
     }
 }
 
 void check_own_trigger(Meaning& m, const Trigger& trigger, const std::string& at) {
     if (trigger.kind == Trigger::Kind::when) {
-        check_own_event(m, trigger.event, at + "/when/event");
+        check_own_name(m, trigger.event, at + "/when/event");
         check_own_target(m, trigger.target.value_or(Target{}), at + "/when/target");
     } else if (m.scenario.system != nullptr && trigger.kind == Trigger::Kind::arm &&
                !fits_systems(trigger.on)) {
@@ -99,7 +91,7 @@ void check_own_fault(Meaning& m, const WrittenFault& fault) {
     }
     if (fault.random != nullptr) {
         for (const std::string& event : fault.random->events) {
-            check_own_event(m, event, at + "/events");
+            check_own_name(m, event, at + "/events");
         }
     }
 }
@@ -120,7 +112,8 @@ void check_own_cluster(Meaning& m) {
         allow_keys(m, pointer_to("/cluster/topics", i), topic_keys, cluster.topics[i], "name",
                    "partitions");
     }
-    allow_keys(m, "/cluster", cluster_keys, cluster, "brokers topics network disk clocks start");
+    allow_keys(m, "/cluster", cluster_keys, cluster,
+               "brokers zones zone_count topics network disk clocks start");
     allow_keys(m, "/cluster/disk", disk_keys, cluster, "write sync read sector profile mixed");
     for (DiskProfile const profile : {DiskProfile::liar, DiskProfile::full}) {
         if (cluster.disk_profile == Distribution::fixed(to_number(profile)) ||
@@ -147,6 +140,22 @@ void check_own_cluster(Meaning& m) {
 
 }  // namespace
 
+void check_own_name(Meaning& m, std::string_view name, const std::string& at) {
+    bool const is_own = name.starts_with(fmt::format("{}.", system_of(m)));
+    if (is_condition(name)) {
+        return;  // check_conditions.cpp passes its name
+    }
+    if (std::ranges::contains(system_measurements(), name) && !is_own) {
+        refuse(m, at, "the measurement " + json_quoted(name), "another system has it");
+    } else if (std::ranges::contains(system_probes(), name) && !is_own) {
+        refuse(m, at, "the probe " + json_quoted(name), "another system has it");
+    } else if (m.scenario.system != nullptr && !is_own && !name.starts_with("judge.") &&
+               !std::ranges::contains(events_of_systems(), name)) {
+        refuse(m, at, "the event " + json_quoted(name),
+               fmt::format("it has its own probes, and {}", fmt::join(events_of_systems(), ", ")));
+    }
+}
+
 void check_system(Meaning& m) {
     const Scenario& scenario = m.scenario;
     if (scenario.system != nullptr) {
@@ -171,7 +180,7 @@ void check_system(Meaning& m) {
     for (const auto& [key, probes] : {std::pair{"/expect/reaches", &scenario.expect.reaches},
                                       std::pair{"/expect/sometimes", &scenario.expect.sometimes}}) {
         for (std::size_t i = 0; i < probes->size(); ++i) {
-            check_own_event(m, (*probes)[i], pointer_to(key, i));
+            check_own_name(m, (*probes)[i], pointer_to(key, i));
         }
     }
 }

@@ -44,9 +44,7 @@ std::string advice(std::string_view pointer) {
                                  keys[1], keys[0]);
 }
 
-}  // namespace
-
-Span Meaning::span(std::string_view pointer) const {
+const JsonValue& nearest_value(const JsonValue& root, std::string_view pointer) {
     const JsonValue* at = &root;
     while (!pointer.empty()) {
         pointer.remove_prefix(1);
@@ -70,7 +68,23 @@ Span Meaning::span(std::string_view pointer) const {
         }
         at = &member->value;
     }
-    return at->span;
+    return *at;
+}
+
+}  // namespace
+
+Span Meaning::span(std::string_view pointer) const {
+    return nearest_value(root, pointer).span;
+}
+
+void Meaning::correct(std::string_view pointer, const std::string& wrong,
+                      const std::string& right) const {
+    const JsonValue& value = nearest_value(root, pointer);
+    if (std::size_t const at = value.text.rfind(wrong);
+        at != std::string::npos && wrong != right && value.span.file == 0 && !findings.full()) {
+        findings.diagnostics.back().replacement =
+            json_quoted(std::string{value.text}.replace(at, wrong.size(), right));
+    }
 }
 
 bool Meaning::written(std::string_view parent, std::string_view key) const {

@@ -30,6 +30,9 @@ struct Meaning {
     /// where the author can correct it. against: the pointer of the value that it contradicts.
     void error(const std::string& pointer, std::string code, std::string message,
                std::string help = "", std::string_view against = "") const;
+    /// Lets --fix replace `wrong` in the text at `pointer`, for the last error.
+    void correct(std::string_view pointer, const std::string& wrong,
+                 const std::string& right) const;
     [[nodiscard]] std::int64_t fewest_brokers() const;
     [[nodiscard]] std::int64_t most_brokers() const;
 };
@@ -67,6 +70,8 @@ bool contains(const std::vector<std::string>& list, std::string_view word);
 
 // Refuses what the system of the scenario cannot support.
 void check_system(Meaning& m);
+/// Refuses a probe, event or measurement that the system lacks.
+void check_own_name(Meaning& m, std::string_view name, const std::string& at);
 // Warnings about keys without effect.
 void check_effects(Meaning& m);
 // Checks of the cluster, the workload and the broker settings.
@@ -77,6 +82,8 @@ void check_tuning(Meaning& m);
 void check_consumer_groups(Meaning& m);
 /// Each reports a reference to a group, a member or the offsets topic that some run lacks.
 void check_group_target(Meaning& m, const Target& target, const std::string& at);
+void check_group_name(Meaning& m, std::string_view what, const std::string& group,
+                      const std::string& at);
 void check_group_event(Meaning& m, std::string_view event, const std::string& at);
 void check_offsets_partition(Meaning& m, std::string_view partition, const std::string& at);
 // Checks of the faults.
@@ -92,6 +99,13 @@ void check_target_exists(Meaning& m, const Target& target, const std::string& at
 std::int64_t fewest_matched(Meaning& m, const Target& target);
 // Checks the properties and probes that the scenario expects.
 void check_expect(Meaning& m);
+// Checks of conditions.
+void check_expectations(Meaning& m);
+/// Does nothing if the event is no condition.
+void check_awaited_condition(Meaning& m, std::string_view event, const std::string& at);
+// Checks of zones and lists of replicas.
+void check_zones(Meaning& m);
+void check_zone_target(Meaning& m, const Target& target, const std::string& at);
 // Checks the ids in `covers`, and the pinned regressions.
 void check_references(Meaning& m);
 // Reports properties that cannot fail, and faults that cannot happen.

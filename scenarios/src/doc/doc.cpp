@@ -116,6 +116,16 @@ std::string explain_keys(const std::string& path) {
     return text;
 }
 
+std::string explain_measure(const MeasureRow& row) {
+    constexpr std::array subjects = {"", "[(TOPIC/N)]", "[(GROUP)]", "[(nN)]"};
+    constexpr std::array units = {"a number", "a time",       "a size",
+                                  "a rate",   "a percentage", "brokers, or their number"};
+    constexpr std::array kinds = {"at any moment", "since the start of the window", "only at_end"};
+    return fmt::format("{}{}: {} ({}; {})\n", row.name, subjects.at(std::to_underlying(row.of)),
+                       row.text, units.at(std::to_underlying(row.unit)),
+                       kinds.at(std::to_underlying(row.kind)));
+}
+
 std::string_view target_text(TargetUse use) {
     switch (use) {
         case TargetUse::none:
@@ -125,9 +135,10 @@ std::string_view target_text(TargetUse use) {
                    "leader(t/p), "
                    "follower(t/p), followers(t/p), voters(t/p), candidate(t/p), learner(t/p), "
                    "lagging(t/p), tiebreaker(t/p), former_leader(t/p), coordinator(g), same(id), "
-                   "source)";
+                   "zone, zone(a), source), or a list of them";
         case TargetUse::links:
-            return "target: messages from and to these brokers; default: all links";
+            return "target: messages from and to these brokers; default: all links. Or topology: "
+                   "the two groups between which it strikes";
         case TargetUse::clients:
             return "target: clients, client(p1), client(c1), member(g), member(g/1), members(g)";
         case TargetUse::members:
@@ -145,7 +156,8 @@ std::string explain_kind(FaultKind kind) {
     if (rules.has(Trait::topology)) {
         text +=
             "    topology: groups, or one, leader, leader_with_clients, minority, "
-            "minority_third, majority, halves, bridge, majorities_ring; direction: both, in, out\n";
+            "minority_third, majority, halves, bridge, majorities_ring, zone; direction: both, in, "
+            "out\n";
     }
     for (const ArgumentRow& row : rules.args) {
         text += fmt::format("    args.{}: {} ({}{})\n", row.key, row.text, facts_of(row),
@@ -232,6 +244,13 @@ std::string explain_list(std::string_view word) {
     } else if (word == "rules") {
         for (const reports::RuleRow& row : reports::rule_table()) {
             text += fmt::format("    {:<5} {}\n", row.id, reports::sentence_of_rule(row.id));
+        }
+    } else if (word == "measurements" || word == "that" || word == "expect.that") {
+        text =
+            "for conditions such as \"lag(billing) <= 100\"; any probe or event can be counted, "
+            "too\n";
+        for (const MeasureRow& row : measure_table()) {
+            text += "    " + explain_measure(row);
         }
     } else if (word == "probes") {
         text = listed_events(broker::probe_names);
@@ -328,6 +347,9 @@ std::optional<std::string> explain_word(std::string_view asked) {
             "{}: {}\n    an event for \"when\"{}\n", word, meaning,
             broker::probe_named(word) ? R"(, and a probe for "reaches" and "sometimes")" : "");
     }
+    for (const MeasureRow& row : measure_table()) {
+        text += row.name == word ? explain_measure(row) : "";
+    }
     text += explain_catalogue(word);
     return text.empty() ? std::nullopt : std::optional{std::move(text)};
 }
@@ -365,15 +387,16 @@ std::string format_guide() {
         "targets\n"
         "    n1 one minority minority_third majority all leader(t/p) follower(t/p) followers(t/p) "
         "voters(t/p) candidate(t/p) learner(t/p) lagging(t/p) tiebreaker(t/p) "
-        "former_leader(t/p) clients client(p1) same(id) source rest\n"
+        "former_leader(t/p) clients client(p1) same(id) zone zone(a) source rest\n"
         "expect\n"
         "    holds: properties that this scenario tests; violates: the property that a planted bug "
         "violates;\n"
-        "    reaches, sometimes: probes that every run, or at least one seed, must reach\n"
+        "    reaches, sometimes: probes that every run, or at least one seed, must reach;\n"
+        "    that: conditions such as \"p99_latency <= 200ms\" or {\"always\": \"in_sync >= 2\"}\n"
         "next\n"
         "    brokersim scenario new NAME --from base-three-brokers\n"
         "    brokersim scenario doc KEY|KIND|RULE|CODE\n"
-        "    brokersim scenario doc properties|rules|probes|events\n";
+        "    brokersim scenario doc properties|measurements|rules|probes|events\n";
     return text;
 }
 

@@ -90,7 +90,7 @@ std::vector<std::string_view> words_to_arm() {
 std::vector<std::string_view> shape_words() {
     std::vector<std::string_view> words;
     for (auto shape = static_cast<std::uint8_t>(Shape::one);
-         shape <= static_cast<std::uint8_t>(Shape::majorities_ring); ++shape) {
+         shape <= static_cast<std::uint8_t>(Shape::zone); ++shape) {
         words.push_back(name_of(static_cast<Shape>(shape)));
     }
     return words;
@@ -107,10 +107,41 @@ std::string name_of_a_system() {
 
 std::string any_event() {
     auto const events = world_events();
-    return fmt::format(R"({{"anyOf": [{}, {}]}})",
+    return fmt::format(R"({{"anyOf": [{}, {}, {}]}})",
                        described({events.begin(), events.end()}, meaning_of_event),
-                       reference("probe"));
+                       reference("probe"), reference("condition"));
 }
+
+/// Checks the name and the unit, and offers a snippet for each measurement.
+std::string condition_schema() {
+    constexpr std::array values = {"[0-9]+",
+                                   "[0-9.]+(ns|us|ms|s|m|h)",
+                                   "[0-9.]+(B|KiB|MiB|GiB)",
+                                   "[0-9.]+/(s|m)",
+                                   "[0-9.]+ ?%",
+                                   ".+"};
+    constexpr std::array examples = {"<= 10", "<= 200ms", "<= 64MiB", ">= 100/s", "<= 1%", "== n1"};
+    auto const form = [](std::string_view names, std::string_view value) {
+        return fmt::format(R"(({})(\([^)]+\))? *(<=|>=|==|!=|<|>|in |has ) *{})", names, value);
+    };
+    std::vector<std::string> forms = {
+        form(fmt::format("{}|{}|[a-z0-9-]+\\.[a-z0-9_]+", fmt::join(world_events(), "|"),
+                         fmt::join(broker::probe_names, "|")),
+             values[0])};
+    std::vector<std::string> snippets;
+    for (const MeasureRow& row : measure_table()) {
+        forms.push_back(form(row.name, values.at(std::to_underlying(row.unit))));
+        snippets.push_back(
+            fmt::format(R"({{"label": "{0}", "description": {1}, "body": "{0} {2}"}})", row.name,
+                        json_quoted(row.text), examples.at(std::to_underlying(row.unit))));
+    }
+    return fmt::format(R"x({{"type": "string", "description": "such as lag(billing) <= 100", )x"
+                       R"("pattern": {}, "defaultSnippets": [{}]}})",
+                       json_quoted(fmt::format("^ *({}) *$", fmt::join(forms, "|"))),
+                       joined(snippets));
+}
+
+std::string object_of(const std::string& place, Inherits inherits);
 
 /// Returns the schema of keys whose allowed values are in other tables.
 std::string special_value(const KeyRow& row) {
@@ -170,18 +201,40 @@ std::string special_value(const KeyRow& row) {
                                         : fmt::format(R"({{"anyOf": [{}, {}]}})", probe,
                                                       enumeration({notes.begin(), notes.end()})));
     }
-    if (place == "faults.script[]" && key == "topology") {
-        std::string const group = list_of(reference("target"));
-        return fmt::format(R"({{"anyOf": [{}, {}]}})", enumeration(shape_words()),
-                           list_of(group, R"("minItems": 2, )"));
-    }
-    if (place == "faults.random.KIND" && key == "topology") {
+    auto const either = [](const std::string& one, const std::string& other) {
+        return fmt::format(R"({{"anyOf": [{}, {}]}})", one, other);
+    };
+    std::string const targets = either(reference("target"), list_of(reference("target")));
+    if (key == "topology") {
         std::string const shape = enumeration(shape_words());
-        return fmt::format(R"({{"anyOf": [{}, {}]}})", shape, list_of(shape));
+        return either(place == "faults.script[]" ? shape : either(shape, list_of(shape)),
+                      list_of(list_of(reference("target")), R"("minItems": 2, )"));
     }
-    if (place == "faults.random.KIND" && key == "target") {
-        return fmt::format(R"({{"anyOf": [{}, {}]}})", reference("target"),
-                           list_of(reference("target")));
+    if (place.starts_with("faults.") && key == "target") {
+        return place == "faults.script[]" ? targets : either(reference("target"), list_of(targets));
+    }
+    if (place == "when" && key == "target") {
+        return targets;
+    }
+    if (place == "cluster" && key == "zones") {
+        return fmt::format(
+            R"({{"type": "object", "minProperties": 1, "properties": {{"comment": {{}}}}, )"
+            R"("additionalProperties": {}}})",
+            either(targets, R"({"type": "null"})"));
+    }
+    if (place == "cluster.topics[]" && key == "replicas") {
+        std::string const brokers = list_of(R"({"type": "string", "pattern": "^n[1-9]$"})",
+                                            R"("minItems": 1, "uniqueItems": true, )");
+        return either(brokers, list_of(brokers));
+    }
+    if (place == "expect" && key == "that") {
+        return list_of(either(reference("condition"), object_of("expect.that[]", Inherits::no)));
+    }
+    if (place == "expect.that[]" && has_word("at_end always never once", key)) {
+        return reference("condition");
+    }
+    if (place == "expect.that[]" && key == "until") {
+        return either(reference("duration"), R"({"type": "string", "pattern": "^[A-Za-z]"})");
     }
     if (place == "run.seeds" && key == "list") {
         return list_of(reference("seed"));
@@ -269,8 +322,6 @@ std::string drawn_value(const KeyRow& row) {
     return fmt::format(R"({{"anyOf": [{}]}})", joined(forms));
 }
 
-std::string object_of(const std::string& place, Inherits inherits);
-
 /// The schema of a fault that lets "args" have only the arguments of this kind.
 std::string arguments_of(FaultKind kind, Inherits inherits) {
     std::vector<std::string> properties;
@@ -357,8 +408,14 @@ std::string rules_of_whole(std::string_view place) {
         return fmt::format(R"(, "oneOf": [{}, {}])", has("at"), has("when"));
     }
     if (place == "expect") {
-        return fmt::format(R"(, "oneOf": [{}, {}, {}])", alone("holds", has("in_seeds")),
-                           has("violates"), alone("voids", has("in_seeds")));
+        return fmt::format(
+            R"(, "oneOf": [{}, {}, {}, {}])", alone("holds", has("in_seeds")), has("violates"),
+            alone("voids", has("in_seeds")),
+            alone("that", joined({has("holds"), has("violates"), has("voids"), has("in_seeds")})));
+    }
+    if (place == "expect.that[]") {
+        return fmt::format(R"(, "oneOf": [{}], "not": {{"required": ["until", "within"]}})",
+                           joined({has("at_end"), has("always"), has("never"), has("once")}));
     }
     if (place == "run.seeds") {
         return fmt::format(R"(, "oneOf": [{}, {}])", has("count"), has("list"));
@@ -494,6 +551,7 @@ std::string definitions() {
              described({broker::probe_names.begin(), broker::probe_names.end()}, meaning_of_event),
              name_of_a_system()),
          fmt::format(R"("event": {})", any_event()),
+         fmt::format(R"("condition": {})", condition_schema()),
          fmt::format(R"("property": {})", property_schema()), argument_definitions(),
          shared("when", "when", Inherits::no), shared("arm", "arm", Inherits::no),
          shared("random_kind", "faults.random.KIND", Inherits::yes),
@@ -502,12 +560,13 @@ std::string definitions() {
          pattern("size", "such as 64KiB", fmt::format("^{}(B|KiB|MiB|GiB)$", number)),
          pattern("rate", "such as 200/s", fmt::format("^({}/(s|m)|spread)$", number)),
          pattern("seed", "such as 0x2a", "^(0[xX][0-9a-fA-F]{1,20}|[0-9]{1,20})$"),
-         pattern("target", "brokers or clients, such as n1, one or leader(orders/0)",
-                 "^(one|minority|minority_third|majority|all|clients|source|rest|n[1-9][0-9]{0,5}"
-                 "|(leader|follower|followers|voters|candidate|learner|lagging|tiebreaker"
-                 "|former_leader)\\([\\s\\S]*/(0|[1-9][0-9]{0,5})\\)"
-                 "|(coordinator|member|members)\\([^/]+\\)|member\\([^/]+/[1-9][0-9]{0,5}\\)"
-                 "|client\\([pc][1-9][0-9]{0,5}\\)|same\\([\\s\\S]+\\))$")});
+         pattern(
+             "target", "brokers or clients, such as n1, one or leader(orders/0)",
+             "^(one|minority|minority_third|majority|all|clients|source|rest|zone|n[1-9][0-9]{0,5}"
+             "|(leader|follower|followers|voters|candidate|learner|lagging|tiebreaker"
+             "|former_leader)\\([\\s\\S]*/(0|[1-9][0-9]{0,5})\\)"
+             "|(coordinator|member|members|zone)\\([^/]+\\)|member\\([^/]+/[1-9][0-9]{0,5}\\)"
+             "|client\\([pc][1-9][0-9]{0,5}\\)|same\\([\\s\\S]+\\))$")});
 }
 
 }  // namespace

@@ -12,6 +12,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <ranges>
+#include <set>
 
 namespace brokersim {
 namespace {
@@ -67,7 +69,82 @@ void draw_topics(Draws& draws, const ClusterSpec& cluster, RunConfig& run) {
         draw_keys(draws, "/cluster/topics/" + spec.name, key_tables::topic_keys, spec, topic);
         topic.replication_factor = std::min(topic.replication_factor, run.brokers);
         topic.min_insync_replicas = std::min(topic.min_insync_replicas, topic.replication_factor);
+        for (const std::vector<std::uint32_t>& list : spec.replicas) {
+            topic.replicas.emplace_back(list.begin(), list.end());
+        }
         run.topics.push_back(std::move(topic));
+    }
+}
+
+/// The numbers that the network gives the brokers or clients of a member of a zone.
+std::vector<std::uint32_t> members_named(const Target& target, const RunConfig& run) {
+    auto const consumers = static_cast<std::uint32_t>(run.brokers + run.producers.size());
+    std::uint32_t const members = consumers + run.consumers;
+    if (target.kind == TargetKind::node || target.kind == TargetKind::client) {
+        return {(target.kind == TargetKind::node ? 0
+                 : target.consumer               ? consumers
+                                                 : run.brokers) +
+                target.number - 1};
+    }
+    std::vector<std::uint32_t> all;
+    if (target.kind == TargetKind::clients) {
+        all.append_range(std::views::iota(run.brokers, members));
+    }
+    for (std::uint32_t i = 0, number = 0; i < run.members.size(); ++i) {
+        if (target.kind == TargetKind::clients ||
+            (run.groups[run.members[i].group].name == target.id &&
+             (++number == target.number || target.number == 0))) {
+            all.push_back(members + i);
+        }
+    }
+    return all;
+}
+
+/// Call it after the clients are drawn.
+void draw_zones(Draws& draws, const ClusterSpec& cluster, RunConfig& run) {
+    std::set<std::uint32_t> placed;  // a client that two zones name is in the first
+    for (const ZoneSpec& spec : cluster.zones) {
+        Zone& zone = run.zones.emplace_back(spec.name);
+        for (const Target& target : spec.members) {
+            std::ranges::copy_if(
+                members_named(target, run), std::back_inserter(zone.members),
+                [&](std::uint32_t member) { return placed.insert(member).second; });
+        }
+        std::ranges::sort(zone.members);
+    }
+    if (auto const count =
+            std::min(run.brokers, static_cast<std::uint32_t>(draw_key(
+                                      draws, "cluster", "zone_count", cluster.zone_count)));
+        count > 0) {
+        std::vector<std::uint32_t> const clients =
+            members_named(plain_target(TargetKind::clients), run);
+        for (std::uint32_t i = 0; i < count; ++i) {
+            Zone& zone = run.zones.emplace_back(numbered_zone(i));
+            zone.members.append_range(
+                std::views::iota((i * run.brokers + count - 1) / count,
+                                 ((i + 1) * run.brokers + count - 1) / count));
+            zone.members.append_range(clients | std::views::drop(i) | std::views::stride(count));
+        }
+    }
+    if (run.zones.empty()) {
+        run.zone_latency = {};
+        return;
+    }
+    std::vector<std::uint32_t> of_brokers(run.brokers);
+    for (std::uint32_t i = 0; i < run.zones.size(); ++i) {
+        for (std::uint32_t const member : run.zones[i].members) {
+            if (member < run.brokers) {
+                of_brokers[member] = i;
+            }
+        }
+    }
+    for (std::uint32_t first = 0; broker::TopicConfig& topic : run.topics) {
+        if (topic.replicas.empty() && run.system == nullptr) {
+            topic.replicas = broker::spread_over_zones(of_brokers, topic.replication_factor);
+            // Otherwise n1 would lead the first partition of every topic.
+            std::ranges::rotate(topic.replicas, topic.replicas.begin() + first % run.brokers);
+        }
+        first += topic.partitions;
     }
 }
 
@@ -340,6 +417,7 @@ FaultPhase fault_phase_of(const RunConfig& run) {
     }
     phase.groups = run.groups;
     phase.members = run.members;
+    phase.zones = run.zones;
     return phase;
 }
 
@@ -482,6 +560,7 @@ RunConfig draw_run(const Scenario& scenario, std::uint64_t seed) {
     }
     draw_disks(draws, scenario.cluster, run);
     draw_clients(draws, scenario.workload, run);
+    draw_zones(draws, scenario.cluster, run);
     draw_steps(draws, scenario.workload, run);
     draw_plan(draws, scenario, run);
     add_created_topics(run);
@@ -489,7 +568,38 @@ RunConfig draw_run(const Scenario& scenario, std::uint64_t seed) {
         return element.kind->has(Trait::moves_replicas);
     });
     run.drawn_values = std::move(draws.lines);
+    run.expectations = scenario.expect.that;
+    if (std::optional<Duration> const gap = scenario.expect.max_ack_gap) {
+        run.expectations.push_back(
+            {.when = Expectation::When::always,
+             .condition = *parse_condition("ack_gap <= " + write_duration(gap->nanoseconds()), {}),
+             .is_for_whole_run = true});
+    }
     return run;
+}
+
+void add_survey(RunConfig& config) {
+    for (const MeasureRow& row : measure_table()) {
+        bool const is_count_of_brokers =
+            row.measure == Measure::in_sync || row.measure == Measure::up;
+        if ((row.unit == MeasureUnit::brokers && !is_count_of_brokers) ||
+            (row.of == MeasureRow::Of::group && row.measure != Measure::lag &&
+             config.groups.empty())) {
+            continue;
+        }
+        bool const is_good =
+            is_count_of_brokers || row.unit == MeasureUnit::rate || row.measure == Measure::members;
+        bool const is_level = row.kind == MeasureRow::Kind::level;
+        std::string const name{row.name};
+        config.expectations.push_back(
+            {.when = is_level ? Expectation::When::always : Expectation::When::at_end,
+             .condition = {.text = !is_level ? name : (is_good ? "lowest " : "highest ") + name,
+                           .row = &row,
+                           .name = name,
+                           .relation = is_good ? Relation::at_least : Relation::at_most,
+                           .bound = is_good ? 0 : INT64_MAX},
+             .only_measures = true});
+    }
 }
 
 std::vector<Element> draw_other_faults(const Scenario& scenario, std::uint64_t seed,

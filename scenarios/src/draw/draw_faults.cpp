@@ -53,10 +53,11 @@ struct KindStreams {
 /// `next`, the time of the next fault: otherwise all faults that wait for a rare event would strike
 /// at once.
 Trigger draw_trigger(KindStreams& streams, const RandomFault& fault, Duration at, Duration next,
-                     const FaultPhase& phase) {
+                     Duration end) {
     Trigger trigger;
     if (fault.events.empty()) {
         arm_or_place(streams.arm, fault.kind, at, trigger);
+        trigger.not_after = trigger.kind == Trigger::Kind::arm ? fault.until : std::nullopt;
         return trigger;
     }
     trigger.kind = Trigger::Kind::when;
@@ -65,7 +66,7 @@ Trigger draw_trigger(KindStreams& streams, const RandomFault& fault, Duration at
     if (fault.after) {
         trigger.after = Duration{fault.after->draw(streams.after)};
     }
-    trigger.not_after = std::min(next, phase.end - trigger.after) - Duration{1};
+    trigger.not_after = std::min(next, end - trigger.after) - Duration{1};
     return trigger;
 }
 
@@ -115,13 +116,14 @@ void set_field(Element& element, const DrawnField& field, std::int64_t value) {
 
 void draw_random_fault(Draws& draws, const RandomFault& fault, const FaultPhase& phase,
                        std::vector<Element>& plan) {
+    Duration const end = std::min(phase.end, fault.until.value_or(phase.end));
     std::string const at = "/faults/random/" + std::string{name_of(fault.kind)};
     broker::Random enabled = draws.stream(at + "/enabled");
     bool const on = enabled.chance(fault.enabled);
     if (fault.enabled.parts_per_billion < 1'000'000'000) {
         draws.remember(at + "/enabled", on ? "true" : "false");
     }
-    if (!on) {
+    if (!on || fault.from >= std::max(end, Duration{1})) {
         return;
     }
     KindStreams streams{draws, at};
@@ -141,7 +143,9 @@ void draw_random_fault(Draws& draws, const RandomFault& fault, const FaultPhase&
         Element element = common;
         element.id = drawn_id(fault.kind, 1);
         element.set(arg::probability, fault.probability);
-        element.lasts = fault.length ? Duration{fault.length->draw(streams.lasts)} : phase.end;
+        element.lasts =
+            fault.length ? Duration{fault.length->draw(streams.lasts)} : end - fault.from;
+        element.trigger.at = fault.from;
         draw_arguments(element);
         if (!fault.targets.empty()) {
             element.target = fault.targets[streams.target.below(fault.targets.size())];
@@ -155,12 +159,12 @@ void draw_random_fault(Draws& draws, const RandomFault& fault, const FaultPhase&
     auto const gap = [&] {
         return std::max(shortest_fault_gap, Duration{fault.every->draw(streams.every)});
     };
-    Duration next = gap();
-    for (std::size_t number = 1; number <= faults_of_kind_at_most && next < phase.end; ++number) {
+    Duration next = fault.from + gap();
+    for (std::size_t number = 1; number <= faults_of_kind_at_most && next < end; ++number) {
         Duration const now = std::exchange(next, next + gap());
         Element element = common;
         element.id = drawn_id(fault.kind, number);
-        element.trigger = draw_trigger(streams, fault, now, next, phase);
+        element.trigger = draw_trigger(streams, fault, now, next, end);
         if (element.trigger.not_after.value_or(now) < now) {
             continue;  // the fault's delay would reach past the fault phase
         }

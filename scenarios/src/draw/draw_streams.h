@@ -55,6 +55,7 @@ struct FaultPhase {
     std::span<const GroupConfig> groups;  // with any, the last partition holds the offsets
     std::span<const MemberConfig> members;
     const sys::Description* system = nullptr;  // nullptr: the broker
+    std::span<const Zone> zones = {};
 
     [[nodiscard]] Target role(TargetKind kind, std::size_t partition) const {
         return role_target(kind, static_cast<std::uint32_t>(partition), partitions[partition]);

@@ -282,6 +282,33 @@ void draw_details(ClassStreams& streams, FaultKind kind, const FaultPhase& phase
     draw_work(streams, element);
 }
 
+/// In a cluster with zones, one in four faults that may strike several brokers strikes a zone, or
+/// its links to the others.
+void aim_at_zones(Draws& draws, const FaultPhase& phase, std::vector<Element>& plan) {
+    for (Element& element : plan) {
+        broker::Random random = draws.stream("/faults/swarm/zones/" + element.id);
+        const FaultType& kind = *element.kind;
+        // Faults that prepare for others, or belong to an episode, keep their targets.
+        if (random.below(4) != 0 || element.id.contains('.') || element.shape == Shape::groups) {
+            continue;
+        }
+        Target const zone = zone_target(phase.zones[random.below(phase.zones.size())].name);
+        TargetKind const target = element.target.kind;
+        if (kind.has(Trait::topology)) {
+            element.shape = Shape::zone;
+        } else if (kind.target == TargetUse::links) {
+            element.target = plain_target(TargetKind::all);
+            element.shape = Shape::groups;
+            element.groups = {{zone}, {plain_target(TargetKind::rest)}};
+        } else if (kind.target == TargetUse::brokers && !kind.has(Trait::asks_leader) &&
+                   !kind.has(Trait::damage) &&
+                   (target == TargetKind::one || target == TargetKind::minority ||
+                    target == TargetKind::majority)) {
+            element.target = zone;
+        }
+    }
+}
+
 /// Makes `element` wait for a rare probe until `next`, and strike at that broker if it may.
 void aim_at_rare_probe(broker::Random& random, Duration next, const FaultPhase& phase,
                        Element& element) {
@@ -420,6 +447,9 @@ void draw_swarm_faults(Draws& draws, const SwarmStyle& style,
         } else {
             draw_class(draws, classes[i], style, windows, phase, drawn);
         }
+    }
+    if (phase.zones.size() > 1) {
+        aim_at_zones(draws, phase, drawn);
     }
     if (!phase.groups.empty() && std::ranges::find(on, true) != on.end()) {  // else a control run
         draw_group_swarm(draws, windows, phase, drawn);

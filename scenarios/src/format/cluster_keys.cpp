@@ -3,6 +3,8 @@
 #include "scenarios/src/format/key_tables.h"
 #include "scenarios/src/format/run_config.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 
 namespace brokersim::key_tables {
@@ -38,6 +40,73 @@ void read_topic_name(Reading& in, TopicSpec& topic) {
     }
 }
 
+void read_zones(Reading& in, ClusterSpec& cluster) {
+    const JsonValue* const zones = in.value_of("zones");
+    if (zones != nullptr && (!zones->is(JsonValue::Kind::object) || zones->members.empty())) {
+        in.error("zones", "SCN012", "zones are an object with a list for each name",
+                 R"(write {"a": ["n1", "n2"], "b": ["n3"]}, or "zone_count": 2)");
+        return;
+    }
+    for (const JsonMember& zone :
+         zones == nullptr ? std::span<const JsonMember>{} : zones->members) {
+        std::string const at = pointer_to(in.pointer("zones"), zone.key);
+        if (zone.key.empty() || zone.key.find_first_of("(), /") != std::string::npos) {
+            in.findings().error(zone.key_span, at, "SCN239",
+                                "the name of a zone has no blank, comma, slash or bracket");
+        } else if (std::optional<Target> all =
+                       zone.key == "comment"
+                           ? std::nullopt
+                           : read_target(in.findings(), zone.value, at, *in.topics)) {
+            cluster.zones.push_back(
+                {zone.key, all->parts.empty() ? std::vector{*all} : all->parts});
+        }
+    }
+}
+
+std::string write_zones(const Writing& /*out*/, const ClusterSpec& cluster) {
+    std::vector<std::string> zones;
+    for (const ZoneSpec& zone : cluster.zones) {
+        zones.push_back(json_quoted(zone.name) + ": " + as_list(quoted_targets(zone.members)));
+    }
+    return zones.empty() ? "" : as_object(zones);
+}
+
+void read_replicas(Reading& in, TopicSpec& topic) {
+    const JsonValue* const value = in.value_of("replicas");
+    if (value == nullptr) {
+        return;
+    }
+    bool const has_lists = !value->items.empty() && value->items.front().is(JsonValue::Kind::list);
+    for (const JsonValue& list : has_lists ? std::span{value->items} : std::span{value, 1}) {
+        std::vector<std::uint32_t> brokers;
+        for (const JsonValue& item : list.items) {
+            if (auto const target = parse_target(item.text, {});
+                target && target->kind == TargetKind::node) {
+                brokers.push_back(target->number);
+            }
+        }
+        if (brokers.empty() || brokers.size() != list.items.size()) {
+            topic.replicas.clear();
+            return in.error(
+                "replicas", "SCN012",
+                R"(replicas are a list such as ["n1", "n2"], or such a list for each partition)",
+                value->is(JsonValue::Kind::number) ? R"(did you mean "replication_factor"?)" : "");
+        }
+        topic.replicas.push_back(std::move(brokers));
+    }
+    if (!in.has("replication_factor")) {
+        topic.replication_factor = Distribution::fixed(std::ssize(topic.replicas.front()));
+    }
+}
+
+std::string write_replicas(const Writing& /*out*/, const TopicSpec& topic) {
+    std::vector<std::string> lists;
+    for (const std::vector<std::uint32_t>& list : topic.replicas) {
+        lists.push_back(fmt::format("[\"n{}\"]", fmt::join(list, "\", \"n")));
+    }
+    return lists.size() == 1 ? lists.front() : as_list(lists);
+}
+
 // clang-format off
 constexpr Key<ClusterSpec> cluster_rows[] = {
     key<&ClusterSpec::brokers, &RunConfig::brokers>("brokers", integer, "number of brokers")
@@ -55,6 +124,12 @@ constexpr Key<ClusterSpec> cluster_rows[] = {
         .of("current previous").or_else("current").omitted(Omit::if_default),
     key<ClusterSpec>("image", text, "no effect; a path that format 1 keeps")
         .read_by(read_image).written_by(write_image),
+    key<ClusterSpec>("zones", any,
+        "the brokers and clients of each zone, by its name; replicas are spread over the zones")
+        .read_by(read_zones).written_by(write_zones),
+    key<&ClusterSpec::zone_count>("zone_count", integer,
+        "instead of zones: divides brokers and clients evenly among so many zones a, b, c")
+        .range(0, 9).or_else("0").omitted(Omit::if_default),
     objects<&ClusterSpec::topics, topic_keys, as_list>("topics", "topics and their partitions"),
     group<ClusterSpec, network_keys>("network", "latencies and queues"),
     group<ClusterSpec, disk_keys>("disk", "speed, size and behaviour of the disks"),
@@ -71,6 +146,10 @@ constexpr Key<TopicSpec> topic_rows[] = {
         "replication_factor", integer,
         "replicas of each partition; a drawn number is at most brokers; default: the smaller of 3 "
         "and brokers").range(1, 9),
+    key<TopicSpec>("replicas", any,
+        "the brokers of all its partitions, or a list for each; the first is the preferred "
+        "leader. Default: spread over the zones, or else partition i begins at broker i + 1, "
+        "counted over all topics").read_by(read_replicas).written_by(write_replicas),
     key<&TopicSpec::min_insync_replicas, &TopicConfig::min_insync_replicas>(
         "min_insync_replicas", integer, "reject acks=all with fewer in-sync replicas; 0: off")
         .range(0, 9).or_else("0"),
@@ -92,6 +171,9 @@ constexpr Key<ClusterSpec> network_rows[] = {
     key<&ClusterSpec::client_latency, &RunConfig::client_latency>("client_latency", duration,
         "time of a message between clients and brokers, drawn per message")
         .range(0, minute).or_else(R"({"uniform": ["100us", "500us"]})"),
+    key<&ClusterSpec::zone_latency, &RunConfig::zone_latency>("zone_latency", duration,
+        "time that a message between two zones takes longer, drawn per run")
+        .range(0, minute).or_else("0s").omitted(Omit::if_default),
     key<&ClusterSpec::queue_capacity, &RunConfig::queue_capacity>("queue_capacity", integer,
         "messages in flight from one broker to another, until the faults end; with one more, a "
         "random one is dropped; 0: no limit")

@@ -103,8 +103,12 @@ void refuse_unsupported_keys(Reading& in) {
         refuse_key(in, "for");
     }
     if (!in.rules->has(Trait::topology)) {
-        refuse_key(in, "topology");
         refuse_key(in, "direction");
+        if (in.rules->target != TargetUse::links) {
+            refuse_key(in, "topology");
+        } else {
+            in.one_of({"target", "topology"}, true);
+        }
     }
     if (in.rules->args.empty()) {
         refuse_key(in, "args");
@@ -113,11 +117,17 @@ void refuse_unsupported_keys(Reading& in) {
 
 void check_target(Reading& in, const Target& aim, const Span& span, const std::string& pointer) {
     TargetUse const use = in.rules->target;
-    bool const fits =
-        use == TargetUse::members
-            ? names_members(aim)
-            : aim.kind == TargetKind::same || (aim.kind != TargetKind::rest &&
-                                               (use == TargetUse::clients) == names_clients(aim));
+    if (aim.kind == TargetKind::list && use != TargetUse::members) {
+        for (const Target& part : aim.parts) {
+            check_target(in, part, span, pointer);
+        }
+        return;
+    }
+    bool const fits = use == TargetUse::members
+                          ? names_members(aim)
+                          : aim.kind == TargetKind::same || aim.kind == TargetKind::zone ||
+                                (aim.kind != TargetKind::rest &&
+                                 (use == TargetUse::clients) == names_clients(aim));
     if (use == TargetUse::none || !fits) {
         in.findings().error(span, pointer, "SCN224",
                             fmt::format("{} cannot target \"{}\"", in.rules->name, aim.text),
@@ -132,9 +142,37 @@ void check_target(Reading& in, const Target& aim, const Span& span, const std::s
 std::vector<std::string> quoted_targets(const std::vector<Target>& targets) {
     std::vector<std::string> quoted;
     for (const Target& one : targets) {
-        quoted.push_back(json_quoted(one.text));
+        quoted.push_back(write_target(one));
     }
     return quoted;
+}
+
+bool read_listed_groups(Reading& in, Element& element) {
+    const JsonValue* const value = in.value_of("topology");
+    bool const is_between = in.rules->target == TargetUse::links;
+    if (value == nullptr || !(is_between || in.rules->has(Trait::topology))) {
+        return false;
+    }
+    if (is_between && value->items.size() != 2) {
+        in.error("topology", "SCN219",
+                 fmt::format("{} strikes between exactly two groups", in.rules->name),
+                 R"x(write [["zone(a)"], ["rest"]])x");
+        return true;
+    }
+    if (!value->is(JsonValue::Kind::list)) {
+        return false;
+    }
+    element.shape = Shape::groups;
+    element.groups = read_groups(in.findings(), *value, in.pointer("topology"), *in.topics);
+    return true;
+}
+
+std::string write_listed_groups(const Element& element) {
+    std::vector<std::string> groups;
+    for (const std::vector<Target>& members : element.groups) {
+        groups.push_back(as_list(quoted_targets(members)));
+    }
+    return as_list(groups);
 }
 
 void read_only(Reading& in, Element& element) {
@@ -157,10 +195,13 @@ void read_only(Reading& in, Element& element) {
         std::uint32_t const bit = 1U << static_cast<std::uint32_t>(at - message_words.begin());
         if ((struck & bit) == 0) {
             std::optional<std::string> const near = nearest(message, candidates);
-            in.error("only", at == message_words.end() ? "SCN011" : "SCN224",
-                     fmt::format("{} does not affect messages of kind {}", in.rules->name,
-                                 json_quoted(message)),
-                     near ? fmt::format("did you mean \"{}\"?", *near) : "");
+            in.findings().error(
+                std::ranges::find(in.value_of("only")->items, message, &JsonValue::text)->span,
+                in.pointer("only"), at == message_words.end() ? "SCN011" : "SCN224",
+                fmt::format("{} does not affect messages of kind {}", in.rules->name,
+                            json_quoted(message)),
+                near ? fmt::format("did you mean \"{}\"?", *near) : "",
+                near ? json_quoted(*near) : "");
             element.only = 0;
             return;
         }

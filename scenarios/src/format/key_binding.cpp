@@ -93,7 +93,7 @@ std::string write_field(const Writing& /*out*/, const std::vector<std::string>& 
 }
 
 std::string write_field(const Writing& /*out*/, const Target& field) {
-    return json_quoted(field.text);
+    return write_target(field);
 }
 
 void add_member(std::vector<std::string>& members, const Writing& out, const std::string& json) {

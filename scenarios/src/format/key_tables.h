@@ -39,6 +39,9 @@ extern const Table<Trigger> when_keys, arm_keys;
 extern const Table<RunSpec> run_keys, seed_keys;
 extern const Table<ExpectSpec> expect_keys, share_keys;
 extern const Table<Regression> regression_keys;
+// expectation_keys.cpp
+extern const Table<Expectation> expectation_keys;
+void read_expectations(Reading& in, ExpectSpec& expect);
 
 enum class Arming : bool { refused, allowed };
 
@@ -46,8 +49,8 @@ enum class Arming : bool { refused, allowed };
 /// "arm". With "arm", "at" is the earliest time. Returns nullopt if it reported an error.
 std::optional<Trigger> read_trigger(Reading& in, Arming arming);
 
-/// Reports SCN229 if `event` is a string that names neither a probe nor an event of the simulation.
-void check_event(Findings& findings, const JsonValue& event, const std::string& pointer);
+/// Reports a string that is neither a probe, nor an event of the simulation, nor a condition.
+void check_event(Reading& in, const JsonValue& event, const std::string& pointer);
 
 /// Reports the keys of a fault that its kind does not support (SCN224).
 void refuse_unsupported_keys(Reading& in);
@@ -58,7 +61,12 @@ std::vector<std::string> quoted_targets(const std::vector<Target>& targets);
 
 inline constexpr const char* shapes_help =
     "shapes are one, leader, leader_with_clients, minority, minority_third, majority, halves, "
-    "bridge, majorities_ring";
+    "bridge, majorities_ring, zone";
+
+/// Reads "topology" if it has groups of targets. Returns false if it may be a shape instead.
+bool read_listed_groups(Reading& in, Element& element);
+/// Returns "" without groups.
+std::string write_listed_groups(const Element& element);
 
 /// Reads and writes the key "only": the kinds of messages that a fault affects.
 void read_only(Reading& in, Element& element);

@@ -57,7 +57,8 @@ std::vector<KeyRow> join_tables() {
     add(fault_keys, script_keys, when_keys, arm_keys);
     add_keys_of_kinds(rows, "args");
     add_keys_of_kinds(rows, "faults.random");
-    add(random_keys, limit_keys, run_keys, seed_keys, expect_keys, share_keys, regression_keys);
+    add(random_keys, limit_keys, run_keys, seed_keys, expect_keys, share_keys, expectation_keys);
+    add(regression_keys);
     add(distribution_keys, exponential_keys);
     return rows;
 }

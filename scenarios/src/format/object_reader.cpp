@@ -10,6 +10,7 @@
 
 #include <algorithm>
 #include <array>
+#include <ranges>
 
 namespace brokersim {
 namespace {
@@ -22,7 +23,6 @@ struct Synonym {
 };
 constexpr std::array synonyms = {
     Synonym{"nodes", "did you mean \"brokers\"?"},
-    Synonym{"replicas", "did you mean \"replication_factor\"?"},
     Synonym{"duration", "did you mean \"for\"?", "for"},
     Synonym{"duration", "did you mean \"virtual_time\" of /run?"},
     Synonym{"percent", "did you mean \"probability\"?"},
@@ -57,8 +57,12 @@ ObjectReader::ObjectReader(Findings& findings, const JsonValue* value, std::stri
     }
     span_ = value->span;
     if (!value->is(JsonValue::Kind::object)) {
-        findings_->error(span_, pointer_, "SCN012",
-                         fmt::format("expected an object, not {}", describe(value->kind)));
+        std::vector const keys{std::from_range,
+                               keys_of(place_) | std::views::transform(&KeyRow::key)};
+        findings_->error(
+            span_, pointer_, "SCN012",
+            fmt::format("expected an object, not {}", describe(value->kind)),
+            keys.size() <= 6 ? fmt::format("its keys are {}", fmt::join(keys, ", ")) : "");
         return;
     }
     value_ = value;
@@ -125,7 +129,21 @@ void ObjectReader::report_unknown(const JsonMember& member) {
             if (made.help.empty() && synonym.word == member.key &&
                 (synonym.key.empty() || find_key(place_, synonym.key) != nullptr)) {
                 made.help = synonym.help;
+                // The help names one key of this very object, so it is no guess.
+                if (auto const key = std::ranges::find_if(
+                        rows,
+                        [&](const KeyRow* row) {
+                            return made.help == fmt::format("did you mean \"{}\"?", row->key);
+                        });
+                    key != rows.end() && value_->find((*key)->key) == nullptr) {
+                    made.replacement = json_quoted((*key)->key);
+                    made.help = "write " + made.replacement;
+                }
             }
+        }
+        if (made.help.empty() && place_ == "expect") {
+            made.help = R"(state bounds as in "that": ["elections <= 2"]; )"
+                        "`brokersim scenario doc measurements` lists the names";
         }
         std::vector<Candidate> anywhere;
         for (const KeyRow& row : key_table()) {

@@ -122,7 +122,7 @@ const PropertyRow without_rules[] = {
      true,
      "",
      "no partition leaves its producers without an acknowledgement for longer than "
-     "expect.max_ack_gap"},
+     "expect.max_ack_gap, and the conditions of expect.that hold"},
     {"groups_progress",
      {},
      true,
@@ -189,6 +189,7 @@ constexpr EventRow event_rows[] = {
     {"wal_sync_failed", "a sync reported an error"},
     {"response_lost", "a response to a client was lost"},
     {"first_reply_after_restart", "a restarted broker sends its first reply"},
+    {"produce_error", "a producer receives an error code for a batch"},
     {"producer_retry", "a producer retries a batch"},
     {"producer_expired", "a producer gives up a batch after its delivery timeout"},
     {"member_joining", "a member begins to join its group; the broker is the coordinator"},

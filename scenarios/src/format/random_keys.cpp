@@ -29,7 +29,7 @@ bool is_per_message(const Writing& /*out*/, const RandomFault& fault) {
 void check_awaited_events(Reading& in, RandomFault& /*fault*/) {
     std::size_t index = 0;
     for (const JsonValue* item : in.list("events")) {
-        check_event(in.findings(), *item, pointer_to(in.pointer("events"), index++));
+        check_event(in, *item, pointer_to(in.pointer("events"), index++));
     }
     if (in.has("events") && in.rules->placement == Placement::per_message) {
         in.error("events", "SCN224",
@@ -56,7 +56,12 @@ std::string write_random_targets(const Writing& /*out*/, const RandomFault& faul
 }
 
 void read_random_shapes(Reading& in, RandomFault& fault) {
-    if (!in.rules->has(Trait::topology)) {
+    const JsonValue* const value = in.value_of("topology");
+    bool const has_shapes =
+        in.rules->has(Trait::topology) && (value == nullptr || value->items.empty() ||
+                                           !value->items.front().is(JsonValue::Kind::list));
+    if (!has_shapes) {
+        read_listed_groups(in, fault);
         return;
     }
     each_value(in, [&](const JsonValue& item, const std::string& at) {
@@ -65,7 +70,7 @@ void read_random_shapes(Reading& in, RandomFault& fault) {
             fault.shapes.push_back(*shape);
         } else {
             in.findings().error(item.span, at, is_word ? "SCN011" : "SCN012",
-                                "a random partition takes a shape, or a list of shapes",
+                                "a random partition takes a shape, a list of shapes, or groups",
                                 shapes_help);
         }
     });
@@ -79,7 +84,7 @@ std::string write_random_shapes(const Writing& /*out*/, const RandomFault& fault
     for (Shape const shape : fault.shapes) {
         names.push_back(json_quoted(name_of(shape)));
     }
-    return as_list(names);
+    return names.empty() ? write_listed_groups(fault) : as_list(names);
 }
 
 void read_random_direction(Reading& in, RandomFault& fault) {
@@ -130,6 +135,10 @@ constexpr Key<RandomFault> random_rows[] = {
     key<&RandomFault::every>("every", duration,
         "time between two such faults; a run has at most 10,000, and 8 of create_topic")
         .range(0, 24 * hour),
+    key<&RandomFault::from>("from", duration, "start of the window in which these faults begin")
+        .range(0, 24 * hour).or_else("0s").omitted(Omit::if_default),
+    key<&RandomFault::until>("until", duration, "its end; default: that of the run phase")
+        .range(0, 24 * hour),
     key<&RandomFault::probability>("probability", probability, "probability per message")
         .range(0, 1'000'000'000).written_if(is_per_message),
     key<&RandomFault::events>("events", texts,
@@ -140,9 +149,9 @@ constexpr Key<RandomFault> random_rows[] = {
         .range(0, 24 * hour),
     key<&RandomFault::length>("for", duration, "duration of each fault").range(0, 24 * hour),
     key<RandomFault>("target", any,
-        "brokers or clients that the fault affects; one of a list is drawn")
+        "brokers or clients that the fault affects; one of a list is drawn, and may be a list")
         .read_by(read_random_targets).written_by(write_random_targets),
-    key<RandomFault>("topology", any, "shape of the network partition; one of a list is drawn")
+    key<RandomFault>("topology", any, "groups as in a script, or a shape; one of a list is drawn")
         .read_by(read_random_shapes).written_by(write_random_shapes),
     key<RandomFault>("direction", word, "direction that a network partition blocks; any: drawn")
         .of("both in out any").or_else("both").read_by(read_random_direction)

@@ -173,6 +173,10 @@ struct RunConfig {
 
     const sys::Description* system = nullptr;  // nullptr: the broker
     std::vector<std::int64_t> settings;        // in the order of that description
+
+    std::vector<Expectation> expectations;  // with that of max_ack_gap
+    std::vector<Zone> zones;                // empty: the cluster has none
+    Duration zone_latency;
 };
 
 /// Draws a run. Each value has a random stream named by its JSON pointer, so adding, moving or
@@ -183,6 +187,9 @@ RunConfig draw_run(const Scenario& scenario, std::uint64_t seed);
 /// None of them creates or deletes a topic, because topics are part of the cluster.
 std::vector<Element> draw_other_faults(const Scenario& scenario, std::uint64_t seed,
                                        std::uint64_t other);
+
+/// Adds an expectation that only measures for each name that fits the run.
+void add_survey(RunConfig& config);
 
 /// Whether retention or a fault may delete records, and so advance a log start offset.
 bool deletes_records(const RunConfig& config);

@@ -73,8 +73,10 @@ std::string write_steps_of_variation(const Writing& /*out*/, const RunSpec& run)
     return run.variation.empty() ? "" : json_quoted(write_variation(run.variation));
 }
 
-void check_one_expectation(Reading& in, ExpectSpec& /*expect*/) {
-    in.one_of({"holds", "violates", "voids"}, false);
+void check_one_expectation(Reading& in, ExpectSpec& expect) {
+    if (!in.one_of({"holds", "violates", "voids"}, in.has("that")) && expect.holds.empty()) {
+        expect.holds = {"safety", "liveness"};
+    }
 }
 
 template <ExpectSpec::Kind kind>
@@ -174,6 +176,9 @@ constexpr Key<ExpectSpec> expect_rows[] = {
     key<&ExpectSpec::max_ack_gap>("max_ack_gap", duration,
         "longest time for which a partition may leave its producers without an acknowledgement")
         .range(ms, 24 * hour),
+    objects<&ExpectSpec::that, expectation_keys, as_lines>("that",
+        "conditions on measurements and on the state; a text alone stands for at_end. "
+        "`scenario doc measurements` lists them").read_by(read_expectations),
 };
 
 constexpr Key<ExpectSpec> share_rows[] = {

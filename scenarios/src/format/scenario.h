@@ -7,6 +7,7 @@
 
 #include "broker_core/base/ids.h"
 #include "faults/fault.h"
+#include "scenarios/src/format/condition.h"
 #include "scenarios/src/format/value.h"
 #include "scenarios/src/format/variation.h"
 
@@ -38,7 +39,18 @@ struct TopicSpec {
     Distribution retention_bytes = Distribution::fixed(0);
     Distribution retention_time = Distribution::fixed(0);
     Distribution first_offset = Distribution::fixed(0);
+    /// The numbers of brokers: one list for each partition, or one for all; empty: not given.
+    std::vector<std::vector<std::uint32_t>> replicas = {};
 };
+
+struct ZoneSpec {
+    std::string name;
+    std::vector<Target> members;  // brokers and clients
+};
+/// The name of a zone of cluster.zone_count: "a", "b".
+inline std::string numbered_zone(std::int64_t index) {
+    return {static_cast<char>('a' + index)};
+}
 
 struct ClusterSpec {
     Distribution brokers = Distribution::fixed(3);
@@ -66,6 +78,9 @@ struct ClusterSpec {
     Distribution start_stagger = Distribution::fixed(0);  // time between the starts of two brokers
     std::string image;                         // path; format 1 keeps the key, but it has no effect
     std::optional<Distribution> disk_reserve;  // bytes held back for a full disk; default 0
+    std::vector<ZoneSpec> zones = {};
+    Distribution zone_count = Distribution::fixed(0);  // instead of `zones`
+    Distribution zone_latency = Distribution::fixed(0);
 };
 
 enum class ProducerAcks : std::uint8_t { none, leader, all };
@@ -223,6 +238,8 @@ struct RandomFault : ScriptElement {
     bool any_direction = false;         // each fault draws its direction
     std::vector<std::string> events;    // each fault draws one event and waits for it
     std::optional<Distribution> after;  // delay between that event and the fault
+    Duration from;                      // the window in which they start
+    std::optional<Duration> until;
 };
 
 /// strict: never more damage at once than a correct broker survives. beyond: more, on purpose; loss
@@ -286,7 +303,8 @@ struct ExpectSpec {
     VoidReason voids = VoidReason::none;
     std::vector<std::string> reaches;          // probes that every run must reach
     std::vector<std::string> sometimes;        // probes or judge notes that one seed must reach
-    std::optional<Duration> max_ack_gap = {};  // the bound of rule L12
+    std::optional<Duration> max_ack_gap = {};  // short for an item of `that`
+    std::vector<Expectation> that = {};
 };
 
 /// A seed that failed before; `run` plays it first.

@@ -37,7 +37,8 @@ void read_kind(Reading& in, Element& element) {
     ValueError error =
         unknown_word("SCN011", "unknown fault " + json_quoted(*name), *name, candidates);
     if (*name == "kill") {
-        error.help = "did you mean \"crash\"?";
+        error.help = R"(write "crash")";
+        error.replacement = R"("crash")";
     } else if (*name == "power_loss") {
         error.help = R"(did you mean "crash" with "args": {"kind": "power"}?)";
     }
@@ -99,16 +100,12 @@ bool takes_topology(const Writing& /*out*/, const Element& element) {
 }
 
 void read_script_topology(Reading& in, Element& element) {
-    if (in.rules == nullptr || !in.rules->has(Trait::topology)) {
+    if (in.rules == nullptr || read_listed_groups(in, element) || !in.rules->has(Trait::topology)) {
         return;
     }
-    const JsonValue* const value = in.value_of("topology");
-    if (value == nullptr) {
+    if (!in.has("topology")) {
         in.error("topology", "SCN013", "key \"topology\" is missing",
                  R"(write "topology": "minority", or groups)");
-    } else if (value->is(JsonValue::Kind::list)) {
-        element.shape = Shape::groups;
-        element.groups = read_groups(in.findings(), *value, in.pointer("topology"), *in.topics);
     } else if (std::optional<std::string> const name = in.text("topology")) {
         if (std::optional<Shape> const shape = shape_named(*name)) {
             element.shape = *shape;
@@ -119,14 +116,9 @@ void read_script_topology(Reading& in, Element& element) {
 }
 
 std::string write_script_topology(const Writing& /*out*/, const Element& element) {
-    if (element.shape != Shape::groups) {
-        return json_quoted(name_of(element.shape));
-    }
-    std::vector<std::string> groups;
-    for (const std::vector<Target>& members : element.groups) {
-        groups.push_back(fmt::format("[{}]", fmt::join(quoted_targets(members), ", ")));
-    }
-    return fmt::format("[{}]", fmt::join(groups, ", "));
+    return element.shape != Shape::groups && element.kind->has(Trait::topology)
+               ? json_quoted(name_of(element.shape))
+               : write_listed_groups(element);
 }
 
 void read_script_direction(Reading& in, Element& element) {
@@ -159,14 +151,15 @@ constexpr Key<Element> script_rows[] = {
         .written_by(write_trigger<Trigger::Kind::arm, arm_keys>),
     key<Element>("do", text, "kind of the fault")
         .needed().read_by(read_kind).written_by(write_kind),
-    key<Element>("target", target, "brokers or clients that the fault affects")
+    key<Element>("target", target, "brokers or clients that the fault affects; a list: all")
         .read_by(read_script_target).written_by(write_script_target),
     key<&Element::lasts>("for", duration,
         "duration; default: until a heal or the heal phase; a restart ends a downtime")
         .range(0, 24 * hour).drawn_as("for").checked_by(drop_refused_duration)
         .written_if(takes_duration),
-    key<Element>("topology", any, "network partition: groups of brokers, or a shape")
-        .read_by(read_script_topology).written_by(write_script_topology).written_if(takes_topology),
+    key<Element>("topology", any,
+        "network partition: groups of brokers, or a shape; a fault of links: the two groups "
+        "between which it strikes").read_by(read_script_topology).written_by(write_script_topology),
     key<&Element::direction>("direction", word,
         "direction that a network partition blocks, seen from its first group")
         .of("both in out").or_else("both").read_by(read_script_direction)

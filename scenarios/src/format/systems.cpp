@@ -25,6 +25,7 @@ struct Systems {
     std::deque<std::string> knob_names;
     std::deque<KeyRow> knobs;
     std::deque<std::string> probes;
+    std::deque<std::string> measurements;
 };
 
 Systems& systems() {
@@ -81,6 +82,10 @@ void check_description(const sys::Description& system) {
         require(is_name(probe, '_'),
                 fmt::format("the probe \"{}\" needs a name of [a-z0-9_]", probe));
     }
+    for (const std::string& name : system.measurements) {
+        require(is_name(name, '_') && !std::ranges::contains(system.probes, name),
+                fmt::format("the measurement \"{}\" needs a name of its own, of [a-z0-9_]", name));
+    }
 }
 
 }  // namespace
@@ -114,6 +119,9 @@ void add_system(sys::Description system) {
     }
     for (const std::string& probe : kept.probes) {
         all.probes.push_back(qualified(kept, probe));
+    }
+    for (const std::string& name : kept.measurements) {
+        all.measurements.push_back(qualified(kept, name));
     }
     for (const sys::Fault& fault : kept.faults) {
         add_system_fault(kept, fault);
@@ -165,6 +173,11 @@ std::vector<const KeyRow*> system_knobs() {
 std::vector<std::string_view> system_probes() {
     std::scoped_lock const lock{systems().mutex};
     return {systems().probes.begin(), systems().probes.end()};
+}
+
+std::vector<std::string_view> system_measurements() {
+    std::scoped_lock const lock{systems().mutex};
+    return {systems().measurements.begin(), systems().measurements.end()};
 }
 
 std::vector<std::string_view> events_of_systems() {

@@ -42,6 +42,8 @@ void add_system_fault(const sys::Description& system, const sys::Fault& fault);
 std::vector<const KeyRow*> system_knobs();
 /// The probes of those systems.
 std::vector<std::string_view> system_probes();
+/// The measurements of those systems.
+std::vector<std::string_view> system_measurements();
 /// The events that the simulator derives from the facts and processes of any system.
 std::vector<std::string_view> events_of_systems();
 

@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <array>
+#include <ranges>
 
 namespace brokersim {
 namespace {
@@ -24,6 +25,7 @@ constexpr std::array bare_words = {
     TargetWord{"rest", TargetKind::rest},
     TargetWord{"minority_third", TargetKind::minority_third},
     TargetWord{"source", TargetKind::source},
+    TargetWord{"zone", TargetKind::zone},
 };
 constexpr std::array roles = {
     TargetWord{"leader", TargetKind::leader},
@@ -40,6 +42,7 @@ constexpr std::array roles = {
     TargetWord{"coordinator", TargetKind::coordinator},
     TargetWord{"member", TargetKind::member},
     TargetWord{"members", TargetKind::members},
+    TargetWord{"zone", TargetKind::zone},
 };
 
 struct ShapeWord {
@@ -56,6 +59,7 @@ constexpr std::array shapes = {
     ShapeWord{"halves", Shape::halves},
     ShapeWord{"bridge", Shape::bridge},
     ShapeWord{"majorities_ring", Shape::majorities_ring},
+    ShapeWord{"zone", Shape::zone},
 };
 
 /// Parses a decimal number of at most six digits, without sign or leading zero. zero: whether 0 is
@@ -74,10 +78,63 @@ std::optional<std::uint32_t> small_number(std::string_view text, bool zero) {
     return number == 0 && !zero ? std::nullopt : std::optional{number};
 }
 
+std::string_view example_argument(std::string_view role) {
+    if (role == "coordinator" || role.starts_with("member")) {
+        return "billing";
+    }
+    return role == "same" ? "id" : role == "client" ? "p1" : "orders/0";
+}
+
+std::expected<Target, ValueError> parse_group_target(TargetKind kind, std::string_view argument) {
+    std::size_t const slash = argument.find('/');
+    if (slash == std::string_view::npos) {
+        return group_target(kind, argument);
+    }
+    std::optional<std::uint32_t> const number = small_number(argument.substr(slash + 1), false);
+    if (kind != TargetKind::member || !number) {
+        return std::unexpected<ValueError>{
+            {"SCN011",
+             fmt::format("{} is not a {}", json_quoted(argument),
+                         kind == TargetKind::member ? "member" : "group"),
+             "write coordinator(billing), members(billing), member(billing) for a random member, "
+             "or member(billing/1) for the first one"}};
+    }
+    return group_target(kind, argument.substr(0, slash), *number);
+}
+
+std::unexpected<ValueError> unknown_target(std::string_view text) {
+    std::vector<Candidate> candidates;
+    for (const TargetWord& entry : bare_words) {
+        candidates.push_back({entry.word});
+    }
+    for (const TargetWord& entry : roles) {
+        candidates.push_back({entry.word});
+    }
+    std::string_view const word = text.substr(0, text.find('('));
+    std::optional<std::string> const near = nearest(word, candidates);
+    std::string help =
+        "targets are n1, one, minority, minority_third, majority, all, leader(t/p), follower(t/p), "
+        "followers(t/p), voters(t/p), candidate(t/p), learner(t/p), lagging(t/p), tiebreaker(t/p), "
+        "former_leader(t/p), coordinator(g), clients, client(p1), member(g), member(g/1), "
+        "members(g), same(id), zone, zone(a), source, rest";
+    std::string replacement;
+    if (near && *near != word) {
+        help = fmt::format("did you mean \"{}\"?", *near);
+        replacement = json_quoted(*near + std::string{text.substr(word.size())});
+    } else if (near) {
+        help = fmt::format("write \"{}({})\"", *near, example_argument(*near));
+    }
+    return std::unexpected<ValueError>{{"SCN011",
+                                        fmt::format("unknown target {}", json_quoted(text)),
+                                        std::move(help), std::move(replacement)}};
+}
+
+}  // namespace
+
 /// Returns the dense id of "topic/index": partitions are numbered over all topics, in order. The id
 /// must be the same in every run, so every earlier topic must have a fixed number of partitions.
-std::expected<std::uint32_t, ValueError> partition_of(std::string_view text,
-                                                      const std::vector<TopicSpec>& topics) {
+std::expected<std::uint32_t, ValueError> parse_partition(std::string_view text,
+                                                         const std::vector<TopicSpec>& topics) {
     std::size_t const slash = text.rfind('/');
     std::optional<std::uint32_t> const index =
         slash == std::string_view::npos ? std::nullopt : small_number(text.substr(slash + 1), true);
@@ -126,57 +183,10 @@ std::expected<std::uint32_t, ValueError> partition_of(std::string_view text,
         return static_cast<std::uint32_t>(first);
     }
     std::optional<std::string> const near = nearest(topic, names);
-    return std::unexpected<ValueError>{{"SCN203",
-                                        fmt::format("unknown topic \"{}\"", std::string{topic}),
-                                        near ? fmt::format("did you mean \"{}\"?", *near) : ""}};
-}
-
-std::string_view example_argument(std::string_view role) {
-    if (role == "coordinator" || role.starts_with("member")) {
-        return "billing";
-    }
-    return role == "same" ? "id" : role == "client" ? "p1" : "orders/0";
-}
-
-std::expected<Target, ValueError> parse_group_target(TargetKind kind, std::string_view argument) {
-    std::size_t const slash = argument.find('/');
-    if (slash == std::string_view::npos) {
-        return group_target(kind, argument);
-    }
-    std::optional<std::uint32_t> const number = small_number(argument.substr(slash + 1), false);
-    if (kind != TargetKind::member || !number) {
-        return std::unexpected<ValueError>{
-            {"SCN011",
-             fmt::format("{} is not a {}", json_quoted(argument),
-                         kind == TargetKind::member ? "member" : "group"),
-             "write coordinator(billing), members(billing), member(billing) for a random member, "
-             "or member(billing/1) for the first one"}};
-    }
-    return group_target(kind, argument.substr(0, slash), *number);
-}
-
-std::unexpected<ValueError> unknown_target(std::string_view text) {
-    std::vector<Candidate> candidates;
-    for (const TargetWord& entry : bare_words) {
-        candidates.push_back({entry.word});
-    }
-    for (const TargetWord& entry : roles) {
-        candidates.push_back({entry.word});
-    }
-    std::string_view const word = text.substr(0, text.find('('));
-    std::optional<std::string> const near = nearest(word, candidates);
-    std::string help =
-        "targets are n1, one, minority, minority_third, majority, all, leader(t/p), follower(t/p), "
-        "followers(t/p), voters(t/p), candidate(t/p), learner(t/p), lagging(t/p), tiebreaker(t/p), "
-        "former_leader(t/p), coordinator(g), clients, client(p1), member(g), member(g/1), "
-        "members(g), same(id), source, rest";
-    if (near && *near != word) {
-        help = fmt::format("did you mean \"{}\"?", *near);
-    } else if (near) {
-        help = fmt::format("write \"{}({})\"", *near, example_argument(*near));
-    }
     return std::unexpected<ValueError>{
-        {"SCN011", fmt::format("unknown target {}", json_quoted(text)), std::move(help)}};
+        {"SCN203", fmt::format("unknown topic \"{}\"", std::string{topic}),
+         near ? fmt::format("did you mean \"{}\"?", *near) : "",
+         near ? json_quoted(*near + std::string{text.substr(slash)}) : ""}};
 }
 
 std::expected<Target, ValueError> parse_target(std::string_view text,
@@ -206,7 +216,7 @@ std::expected<Target, ValueError> parse_target(std::string_view text,
             continue;
         }
         target.kind = role.kind;
-        if (role.kind == TargetKind::same) {
+        if (role.kind == TargetKind::same || role.kind == TargetKind::zone) {
             target.id = std::string{argument};
             return target;
         }
@@ -224,9 +234,15 @@ std::expected<Target, ValueError> parse_target(std::string_view text,
             target.number = *number;
             return target;
         }
-        std::expected<std::uint32_t, ValueError> const partition = partition_of(argument, topics);
+        std::expected<std::uint32_t, ValueError> const partition =
+            parse_partition(argument, topics);
         if (!partition) {
-            return std::unexpected<ValueError>{partition.error()};
+            ValueError error = partition.error();
+            if (!error.replacement.empty()) {
+                error.replacement.insert(1, text.substr(0, open + 1));
+                error.replacement.insert(error.replacement.size() - 1, ")");
+            }
+            return std::unexpected{std::move(error)};
         }
         target.partition = *partition;
         return target;
@@ -234,7 +250,17 @@ std::expected<Target, ValueError> parse_target(std::string_view text,
     return unknown_target(text);
 }
 
-}  // namespace
+std::string write_target(const Target& target) {
+    return target.kind != TargetKind::list
+               ? json_quoted(target.text)
+               : fmt::format("[{}]",
+                             fmt::join(target.parts | std::views::transform(write_target), ", "));
+}
+
+Target zone_target(std::string_view name) {
+    return {
+        .kind = TargetKind::zone, .id = std::string{name}, .text = fmt::format("zone({})", name)};
+}
 
 Target plain_target(TargetKind kind) {
     return {.kind = kind,
@@ -258,6 +284,19 @@ Target group_target(TargetKind kind, std::string_view group, std::uint32_t numbe
 std::optional<Target> read_target(Findings& findings, const JsonValue& value,
                                   const std::string& pointer,
                                   const std::vector<TopicSpec>& topics) {
+    if (!value.items.empty()) {
+        Target list{.kind = TargetKind::list};
+        for (const JsonValue& item : value.items) {
+            std::optional<Target> part =
+                read_target(findings, item, pointer_to(pointer, list.parts.size()), topics);
+            if (!part) {
+                return std::nullopt;
+            }
+            list.text += (list.parts.empty() ? "" : ",") + part->text;
+            list.parts.append_range(part->parts.empty() ? std::vector{*part} : part->parts);
+        }
+        return list;
+    }
     if (!value.is(JsonValue::Kind::string)) {
         findings.error(
             value.span, pointer, "SCN012",
@@ -282,7 +321,7 @@ std::optional<std::uint32_t> read_partition(Findings& findings, const JsonValue&
     if (!value.is(JsonValue::Kind::string)) {
         return std::nullopt;  // wrong type; reported elsewhere
     }
-    auto const partition = partition_of(value.text, topics);
+    auto const partition = parse_partition(value.text, topics);
     if (!partition) {
         findings.add(value.span, pointer, partition.error());
         return std::nullopt;

@@ -5,15 +5,26 @@
 #include "scenarios/src/format/object_reader.h"
 #include "scenarios/src/format/scenario.h"
 
+#include <expected>
 #include <optional>
 #include <string_view>
 
 namespace brokersim {
 
-/// Reads a target. Looks up partitions in `topics` (SCN203). Returns nullopt and reports an error
-/// if the target is invalid.
+/// Reads a target, or a list of them. Looks up partitions in `topics` (SCN203). Returns nullopt and
+/// reports an error if the target is invalid.
 std::optional<Target> read_target(Findings& findings, const JsonValue& value,
                                   const std::string& pointer, const std::vector<TopicSpec>& topics);
+
+/// These two read a text that is part of another.
+std::expected<Target, ValueError> parse_target(std::string_view text,
+                                               const std::vector<TopicSpec>& topics);
+std::expected<std::uint32_t, ValueError> parse_partition(std::string_view text,
+                                                         const std::vector<TopicSpec>& topics);
+/// As JSON.
+std::string write_target(const Target& target);
+/// zone(name).
+Target zone_target(std::string_view name);
 
 /// A target that is one word, such as "all".
 Target plain_target(TargetKind kind);

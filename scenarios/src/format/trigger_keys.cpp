@@ -18,9 +18,14 @@ constexpr std::array<std::string_view, 11> arm_words = {
     "io_submit", "io_done",    "write",       "sync",     "group_window", "queued_request",
     "recovery",  "unsent_ack", "replication", "snapshot", "shutdown"};
 
-void check_awaited_event(Reading& in, Trigger& /*trigger*/) {
+void check_awaited_event(Reading& in, Trigger& trigger) {
     if (const JsonValue* const event = in.value_of("event")) {
-        check_event(in.findings(), *event, in.pointer("event"));
+        check_event(in, *event, in.pointer("event"));
+    }
+    if (const JsonValue* const nth = in.value_of("nth");
+        is_condition(trigger.event) && nth != nullptr && nth->text != "1") {
+        in.error("nth", "SCN224", "a fault strikes when its condition first holds",
+                 "remove the key");
     }
 }
 
@@ -59,7 +64,8 @@ std::string write_work(const Writing& /*out*/, const Trigger& trigger) {
 // clang-format off
 constexpr Key<Trigger> when_rows[] = {
     key<&Trigger::event>("event", text,
-        "a probe, or an event of the simulation such as node_down or step_done")
+        "a probe, an event of the simulation such as node_down or step_done, or a condition such "
+        "as \"replica_lag(orders/0) >= 100\"")
         .needed().checked_by(check_awaited_event),
     key<&Trigger::target>("target", target, "broker on which the event happens"),
     key<&Trigger::partition_text>("partition", text,
@@ -81,6 +87,8 @@ constexpr Key<Trigger> arm_rows[] = {
     key<Trigger>("on", text, "work in flight").needed().read_by(read_work).written_by(write_work),
     key<&Trigger::nth>("nth", integer, "io_submit, io_done: which operation, from 1")
         .range(1, 1'000'000'000).or_else("1"),
+    key<&Trigger::not_after>("not_after", duration, "end of the wait; default: none")
+        .range(0, 24 * hour),
 };
 // clang-format on
 
@@ -89,7 +97,17 @@ constexpr Key<Trigger> arm_rows[] = {
 constexpr Table<Trigger> when_keys{"when", when_rows};
 constexpr Table<Trigger> arm_keys{"arm", arm_rows};
 
-void check_event(Findings& findings, const JsonValue& event, const std::string& pointer) {
+void check_event(Reading& in, const JsonValue& event, const std::string& pointer) {
+    Findings& findings = in.findings();
+    if (event.is(JsonValue::Kind::string) && is_condition(event.text)) {
+        if (auto const condition = parse_condition(event.text, *in.topics); !condition) {
+            findings.add(event.span, pointer, condition.error());
+        } else if (condition->row->kind == MeasureRow::Kind::summary) {
+            findings.error(event.span, pointer, "SCN238",
+                           fmt::format("{} is known only at the end", condition->name));
+        }
+        return;
+    }
     std::vector<std::string_view> events = system_probes();
     events.append_range(world_events());
     if (!event.is(JsonValue::Kind::string) || broker::probe_named(event.text) ||

@@ -95,7 +95,8 @@ void set_plant(Findings& findings, const JsonValue& root, const std::string& bug
     scenario.plant = bug;
     scenario.expect = {.kind = ExpectSpec::Kind::violates,
                        .violates = std::string{any_property},
-                       .max_ack_gap = scenario.expect.max_ack_gap};
+                       .max_ack_gap = scenario.expect.max_ack_gap,
+                       .that = scenario.expect.that};
     if (scenario.run.seed_list.empty()) {
         scenario.expect.in_seeds_at_least_ppb = 0;
     }

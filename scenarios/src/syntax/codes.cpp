@@ -189,6 +189,15 @@ constexpr std::array table = {
         "Your own system is in the program that brokersim_add_system() builds. libraft and "
         "sqlite are modules, which need the headers of those libraries when brokersim is built.",
         R"("system": "kafka")", R"("system": "broker")"},
+    CodeRow{"SCN238", "a condition that cannot be read or measured",
+            "A condition is NAME or NAME(SUBJECT), a comparison, and a value with its unit. "
+            "`scenario doc measurements` lists the names.",
+            R"("that": ["p99_latency <= 200"])", R"("that": ["p99_latency <= 200ms"])"},
+    CodeRow{"SCN239", "zones or replicas that do not fit the cluster",
+            "Each broker is in exactly one zone, and a list of replicas names different brokers "
+            "that every run has.",
+            R"("zones": {"a": ["n1"], "b": ["n2"]})",
+            R"("zones": {"a": ["n1"], "b": ["n2", "n3"]})"},
 };
 
 }  // namespace

@@ -274,5 +274,6 @@ brokersim::sys::Description brokersim_system() {
                          {"snapshot_threshold", integer, 1024, 1, 1'000'000},
                          {"snapshot_trailing", integer, 2048, 1, 1'000'000},
                          {"pre_vote", flag}},
-            .describe = &libraft::describe};
+            .describe = &libraft::describe,
+            .measurements = {"last_stored"}};
 }

@@ -120,6 +120,10 @@ TEST_CASE("brokerd: a wrong value is refused with its flag and what is allowed",
              {{"--topic", "a:1:1:retention.ms=7d"}, "--topic", "retention.ms=NUMBER"},
              {{"--topic", "a:1:1:cleanup.policy=compact"}, "--topic", "retention.bytes=NUMBER"},
              {{"--topic", "a:1:1:retention.bytes"}, "--topic", "retention.bytes=NUMBER"},
+             {{"--topic", "a:1:1:replicas=2"}, "--topic", "lists of REPLICAS brokers"},
+             {{"--topic", "a:1:1:replicas=1+1"}, "--topic", "lists of REPLICAS brokers"},
+             {{"--topic", "a:1:1:zones=a,b"}, "--topic", "one for each broker"},
+             {{"--topic", "a:1:1:zones=a:replicas=1"}, "--topic", "either replicas"},
              {{"--unknown"}, "--unknown", "not expected"}}) {
         std::vector<std::string> words = topic;
         words.insert(words.end(), row.words.begin(), row.words.end());
@@ -200,6 +204,11 @@ TEST_CASE("brokerd: leaderships return after half a minute, unless a flag says o
     CHECK(after({}) == 30_s);
     CHECK(after({"--preferred-leader-after", "5s"}) == 5_s);
     CHECK(after({"--preferred-leader-after", "0"}) == Duration{});
+}
+
+TEST_CASE("brokerd: a topic lists its replicas, or spreads them over zones", "[posix]") {
+    CHECK(topic_text(*parse_topic("a:2:2:replicas=3+1,2+3", 3)) == "a:2:2:replicas=3+1,2+3");
+    CHECK(topic_text(*parse_topic("a:6:2:zones=x,x,y", 3)) == "a:6:2:replicas=1+3,2+3,3+1");
 }
 
 TEST_CASE("brokerd: a topic has settings of its own", "[posix]") {

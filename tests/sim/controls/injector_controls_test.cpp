@@ -123,6 +123,7 @@ constexpr Control controls[] = {
      4},
     {"replace_voter",
      R"j("at":"2s","target":"follower(orders/0)","args":{"partition":"orders/0"})j", "", 4},
+    {"reassign", R"j("at":"2s","target":["n2","n3","n4"],"args":{"partition":"orders/0"})j", "", 4},
     {"joint_change", R"j("at":"2s","args":{"partition":"orders/0"})j", "", 5},
     {"delete_records", R"j("at":"2s","args":{"partition":"orders/0","percent":60})j"},
     {"create_topic", R"j("at":"2s","args":{"topic":"audit"})j"},

@@ -171,7 +171,7 @@ TEST_CASE("engine: a report says when a fault took effect, and when it fired", "
     const FaultLine& lies = fault_of(run, "lies");
     REQUIRE(lies.fate == ElementFate::effective);
     CHECK(lies.effective_at >= lies.fired_at + Duration{2'000'000'000});
-    CHECK(report_text(run).find(", fired at 3.000 s") != std::string::npos);
+    CHECK(report_text(run).find(", fired at 1.000 s") != std::string::npos);
     CHECK(report_text(run).find("off here: ") != std::string::npos);
 }
 

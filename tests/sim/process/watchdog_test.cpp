@@ -44,7 +44,7 @@ TEST_CASE("watchdog: it names the seed and the event that does not end", "[sim]"
     CHECK(end.kind == ProcessEnd::Kind::hang);
     CHECK_FALSE(end.is_timed_out);
     CHECK(end.at.seed == 42);
-    CHECK(end.text == "event 5717 does not end, at 3.301 s: disk operation of n3 completes");
+    CHECK(end.text == "event 5717 does not end: disk operation of n3 completes");
 }
 
 TEST_CASE("watchdog: a run beyond its limit whose events end is no hang", "[sim]") {

@@ -1,0 +1,48 @@
+// ConditionWatch: judges the expectations of a scenario, and fires the triggers that wait for a
+// condition. Only a run that has either has one.
+//
+// It reads the cluster after each event. It reads the history after the run, unless a trigger needs
+// it earlier.
+#pragma once
+
+#include "reports/history.h"
+#include "sim/kernel/run_context.h"
+#include "sim/rules/measured.h"
+
+#include <deque>
+#include <memory>
+#include <vector>
+
+namespace brokersim {
+
+class ConditionWatch {
+public:
+    /// Requires that the faults are connected. The history and the run must outlive it.
+    ConditionWatch(const RunContext& run, const reports::History& history);
+    ConditionWatch(const ConditionWatch&) = delete;
+    ConditionWatch& operator=(const ConditionWatch&) = delete;
+    ~ConditionWatch();
+
+    /// Those of its expectations and their cues, and those that its faults and steps wait for.
+    static std::vector<Condition> conditions_of(const RunConfig& config);
+
+    /// Call after each event, with its number; 0 if events have none.
+    void look(std::uint64_t event);
+    /// One for each expectation, in their order. Call it once, when the history is complete.
+    std::vector<Measured> finish();
+
+private:
+    class Tracker;
+    struct Awaited;
+    class Cued;
+
+    RunContext run_;
+    const reports::History& history_;
+    Time settled_ = Time::never();  // when the final read began
+    std::vector<std::unique_ptr<Tracker>> trackers_;
+    std::vector<std::unique_ptr<Awaited>> awaited_;
+    std::size_t ops_seen_ = 0;  // by the meters of triggers and cues
+    std::deque<Time> event_times_;
+};
+
+}  // namespace brokersim
