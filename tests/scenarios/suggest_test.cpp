@@ -94,6 +94,6 @@ TEST_CASE("suggest: keys of other places and words of other tools are recognised
 
     CHECK(help(R"("cluster": {"acks": "1"})") == "\"acks\" belongs in /workload");
     CHECK(help(R"("cluster": {"nodes": 3})") == "write \"brokers\"");
-    CHECK(help(R"("quiesce": "3s")") == "write \"settle\"");
-    CHECK(help(R"("expect": {"holds": ["no_loss"]})") == "write \"no_lost_acks\"");
+    CHECK(help(R"("quiesce": "3s")") == "did you mean \"settle\"?");
+    CHECK(help(R"("expect": {"holds": ["no_loss"]})") == "did you mean \"no_lost_acks\"?");
 }
