@@ -50,7 +50,7 @@ def test_hang(tmp_path):
     assert alone.returncode == 0 and re.search(r"L5 at event \d+, .* does not end", alone.stderr), \
         "run ends it, and says where"
     stopped = pasted(re.search(r"debugger:\n +(.*)", alone.stderr).group(1), input="")
-    assert "broker::Node::boot_each (" in stopped.stdout, "gdb stops in the start that hangs"
+    assert ", broker::Node::boot_each" in stopped.stdout, "gdb stops in the start that hangs"
     seed = re.search(r"seed (0x[0-9a-f]+)", alone.stderr).group(1)
     replayed = run("replay", HANG, "--seed", seed, "--json")
     lines = [json.loads(line) for line in replayed.stdout.splitlines()]

@@ -133,7 +133,8 @@ def test_line_per_scenario():
               for name in ("base/base-one-broker", "canaries/ack-on-write", "bench/idle")]
     result = subprocess.run([BROKERSIM, "run", *chosen, "--seeds", "60"], cwd=ROOT,
                             capture_output=True, text=True, timeout=300, check=False)
-    lines = result.stderr.strip().split("\n")
+    lines = [line for line in result.stderr.strip().split("\n")
+             if not re.fullmatch(r"\S+: \d+ of 60 seeds.*", line)]  # progress, on a slow machine
     assert result.returncode == 0 and len(lines) == len(chosen) + 1, \
         f"run: one line per scenario, and their sum: {result.stderr}"
 
