@@ -115,12 +115,16 @@ class Picture {
         this.changed();
     }
 
-    /// A filter keeps the zoom, unless nothing that passes it is in the view.
+    /// A filter keeps the zoom, unless nothing that passes it is in the view. A view of all of a
+    /// few events, as of one message, is no zoom: it may span thousands of others.
     changed() {
         const [from, to] = this.shown();
-        this.select();
         const isShown = (at) => this.run.numbers[at] >= from && this.run.numbers[at] <= to;
-        if (this.marks.length === 0 || this.marks.some(({at}) => isShown(at))) {
+        const hasAllOfFew = this.marks.length < 150 && this.marks.every(({at}) => isShown(at));
+        this.select();
+        if (hasAllOfFew) {
+            this.frame(this.closeUp());
+        } else if (this.marks.length === 0 || this.marks.some(({at}) => isShown(at))) {
             this.show(from, to);
         } else {
             this.frame();
