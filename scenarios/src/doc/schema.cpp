@@ -204,7 +204,7 @@ std::string special_value(const KeyRow& row) {
     auto const either = [](const std::string& one, const std::string& other) {
         return fmt::format(R"({{"anyOf": [{}, {}]}})", one, other);
     };
-    std::string const targets = either(reference("target"), list_of(reference("target")));
+    std::string targets = either(reference("target"), list_of(reference("target")));
     if (key == "topology") {
         std::string const shape = enumeration(shape_words());
         return either(place == "faults.script[]" ? shape : either(shape, list_of(shape)),

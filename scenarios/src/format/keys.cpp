@@ -1,6 +1,7 @@
 // Joins the tables of keys into one, and looks up keys and knobs.
 #include "scenarios/src/format/keys.h"
 
+#include "faults/fault_type.h"
 #include "scenarios/src/format/key_tables.h"
 #include "scenarios/src/format/knobs.h"
 #include "scenarios/src/format/systems.h"

@@ -2,6 +2,7 @@
 #include "scenarios/src/format/properties.h"
 
 #include "broker_core/base/probes.h"
+#include "faults/fault_type.h"
 
 #include <algorithm>
 #include <array>
@@ -145,7 +146,6 @@ const PropertyRow without_rules[] = {
 constexpr std::pair<std::string_view, std::string_view> rules[] = {
 #define JUDGE_RULE(id, kind, properties, ...) {id, " " properties " "},
 #define RULE(name, id, kind, properties, ...) {id, " " properties " "},
-#include "faults/fault_type.h"
 #include "reports/terms/rule_table.h"
 };
 
