@@ -248,7 +248,7 @@ def test_outside(tmp_path):
         "a bug from outside is built and found"
     again = pasted(lines_of(result)[0]["repro"])
     repeated = pasted(again.stderr.splitlines()[-1])
-    assert again.returncode == 0 and "same failure" in repeated.stderr, \
+    assert again.returncode == 0 and repeated.stderr.startswith("identical: "), \
         "`run --patch` finds it, too, and its last command repeats the failure"
     told = mutants("run", "--patch", bug, "--campaigns", 1, "--seeds", 3, "--out",
                    tmp_path / "outside").stderr
