@@ -340,7 +340,7 @@ private:
         }
     }
 
-    /// What the broker was doing when the rule broke.
+    /// Says what the broker was doing when the rule broke.
     [[nodiscard]] std::string step_words() const {
         const std::string& during = failure_.during;
         return fmt::format("n{} {}", failure_.node,
@@ -351,7 +351,7 @@ private:
                                                   : "made a step");
     }
 
-    /// What the rule names comes first, since a message may only have been there.
+    /// Prefers the partition that the rule names, since a message may only have been there.
     [[nodiscard]] std::optional<std::uint32_t> partition() const {
         if (failure_.index > 0 || failure_.partition > 0) {
             return failure_.partition;

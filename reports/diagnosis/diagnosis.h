@@ -103,7 +103,7 @@ struct Diagnosis {
     /// Whether `messages` merely passed through the broker when the rule broke, and are not what
     /// the rule is about.
     bool bystanders = false;
-    /// What the broker was doing when the rule broke, and which fault came last.
+    /// The broker's activity when the rule broke, and the last fault.
     std::string circumstances;
     std::string last_changes;  // the text of changes_before_failure()
     /// The broker's probable mistake as "NAME: description"; empty if the analysis after the run

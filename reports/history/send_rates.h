@@ -24,7 +24,7 @@ struct SendRates {
     std::int64_t origin_ns = 0;  // where the first slice begins
 };
 
-/// Of the sends to one partition. Requires times in the history.
+/// Measures the sends to one partition. Requires times in the history.
 [[nodiscard]] SendRates send_rates(const History& history, std::string_view partition,
                                    std::int64_t origin_ns = 0);
 

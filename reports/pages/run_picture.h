@@ -15,7 +15,7 @@
 
 namespace brokersim::reports {
 
-/// What each process believed and what its disk held, from one event to another.
+/// The states of each process and of its disk, from one event to another.
 struct StateHistory {
     struct Field {
         std::string node;   // "n1"

@@ -58,7 +58,7 @@ struct Repro {
     std::vector<std::string> messages;  // ids of the affected messages
     std::string summary;                // one sentence about the failure
     std::vector<FaultRow> faults;
-    /// Of a stalled run: "needed" or "sufficient" (see NeededFaults), and the ids of those faults.
+    /// A stalled run names its "needed" or "sufficient" faults (see NeededFaults), by their ids.
     std::string fewest_faults_are;
     std::vector<std::string> fewest_faults;
 };
