@@ -134,6 +134,8 @@ public:
     }
     /// Whether the fault ends once all its hosts are down.
     [[nodiscard]] virtual bool ends_with_hosts() const { return false; }
+    /// Whether the fault ends once another one has started all its hosts, if it has no duration.
+    [[nodiscard]] virtual bool ends_with_restart(const Element& /*element*/) const { return false; }
 
     /// The nodes, numbered from 1, that the fault separates from the majority while it lasts.
     [[nodiscard]] virtual std::vector<std::uint32_t> cut_off(const FaultScene& /*scene*/) const {

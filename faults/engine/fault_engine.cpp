@@ -397,6 +397,15 @@ void FaultEngine::fire(std::uint32_t element) {
         deactivate(element);
         end_at_once(element);
         tell("fault_ended", host, 1, state.element.id);
+        active_.for_each([this](std::uint32_t i) {
+            if (const ElementState& other = states_[i];
+                other.active && !other.element.lasts &&
+                other.fault->ends_with_restart(other.element) &&
+                std::ranges::all_of(other.hosts,
+                                    [this](auto one) { return reach_->cluster.is_up(one); })) {
+                finish(i);
+            }
+        });
     } else if (state.element.lasts) {
         scene.end_in(*state.element.lasts);
     }

@@ -77,6 +77,9 @@ public:
         scene.downtimes.spare(scene.index, host);
     }
     void skip_later_stages() override { served_ = true; }
+    [[nodiscard]] bool ends_with_restart(const Element& element) const override {
+        return !element[arg::retract] && element[arg::crash_kind] != CrashKind::serve_then_power;
+    }
     bool end(FaultScene& scene) override {
         scene.downtimes.end_of_element(scene.index);
         for (std::uint32_t const host : scene.hosts) {
@@ -167,6 +170,7 @@ public:
         }
         return scene.effective;
     }
+    [[nodiscard]] bool ends_with_restart(const Element& /*element*/) const override { return true; }
     /// The grace period is over: kills the processes that have not stopped yet.
     void on_stage(FaultScene& scene) override {
         for (std::size_t i = 0; i < scene.hosts.size(); ++i) {

@@ -194,6 +194,19 @@ private:
     bool over_ = false;
 };
 
+/// A script may also name a broker that is down, as after the death of its disk.
+bool may_swap_disk(const FaultScene& scene, std::uint32_t host) {
+    return scene.cluster.is_running(host) || !is_by_chance(scene.element);
+}
+
+void start_on_empty_disk(const FaultScene& scene, std::uint32_t host, bool new_identity) {
+    if (!scene.cluster.is_running(host)) {
+        scene.downtimes.end_of_host(host);
+    }
+    scene.damage->replace_disk(host, {}, new_identity);
+    scene.restart(host);
+}
+
 /// A disk that keeps its identity starts with --new-cluster. The peers that have met the former
 /// one ignore it, so after a while the operator does what their logs say, and replaces it.
 class Wipe final : public BudgetedDamage {
@@ -203,9 +216,8 @@ public:
         DamageClass const damage = keeps ? DamageClass::amnesia : DamageClass::detectable;
         Hosts wiped;
         for (std::uint32_t const host : scene.hosts) {
-            if (scene.cluster.is_running(host) && may_damage(scene, host, damage)) {
-                scene.damage->replace_disk(host, {}, !keeps);
-                scene.restart(host);
+            if (may_swap_disk(scene, host) && may_damage(scene, host, damage)) {
+                start_on_empty_disk(scene, host, !keeps);
                 wiped.push_back(host);
             }
         }
@@ -268,10 +280,8 @@ class Replace final : public BudgetedDamage {
 public:
     bool begin(FaultScene& scene) override {
         for (std::uint32_t const host : scene.hosts) {
-            if (scene.cluster.is_running(host) && is_member(scene, host) &&
-                may_damage(scene, host)) {
-                scene.damage->replace_disk(host, {}, true);
-                scene.restart(host);
+            if (may_swap_disk(scene, host) && is_member(scene, host) && may_damage(scene, host)) {
+                start_on_empty_disk(scene, host, true);
                 replaced_.push_back(host);
             }
         }
