@@ -56,7 +56,7 @@ void Member::pump() {
     }
     std::erase_if(processes_, [](const auto& process) { return process->is_over(); });
     if (is_wanted_) {
-        if (newest() == nullptr) {
+        if (newest() == nullptr && started_ > 0) {
             starts_at_ = earlier(starts_at_, now + setup_.config.session_timeout);
         }
         deadline = earlier(deadline, starts_at_);
