@@ -75,9 +75,13 @@ void FileContents::allocate(std::uint32_t inode, std::uint64_t size) {
             continue;
         }
         on_synced_write(inode, *change);
-        file.durable.write(change->offset, change->data);
         report_durable(inode, *change);
         file.reserved = std::max(file.reserved, change->offset + change->data.size());
+        // A write over the whole file gives its buffer to the file.
+        if (change->offset > 0 || change->data.size() != file.durable.size ||
+            !file.durable.written.try_swap(change->data)) {
+            file.durable.write(change->offset, change->data);
+        }
         constexpr std::size_t spare_max = 16;
         if (spare_.size() < spare_max) {
             spare_.push_back(std::move(change->data));

@@ -69,6 +69,15 @@ bool SharedBytes::disturbs_copies(std::size_t offset, ByteSpan data) const {
     return !is_equal(old.first(both), data.first(both));
 }
 
+bool SharedBytes::try_swap(Bytes& other) {
+    if (buffer_.use_count() != 1) {
+        return false;
+    }
+    buffer_->edit().swap(other);
+    size_ = buffer_->size();
+    return true;
+}
+
 void SharedBytes::write(std::size_t offset, ByteSpan data) {
     bool const appends = buffer_ && offset >= size_ && size_ == buffer_->items().size();
     if (appends && offset + data.size() <= buffer_->items().capacity()) {

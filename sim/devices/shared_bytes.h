@@ -36,6 +36,8 @@ public:
     void reserve(std::size_t capacity);
     /// Fills a gap before `offset` with zeros. `data` must not point into this object.
     void write(std::size_t offset, broker::ByteSpan data);
+    /// Swaps the content with `other` if no copy shares it, and returns whether it did.
+    [[nodiscard]] bool try_swap(broker::Bytes& other);
     /// Drops the bytes past `size`, if there are any.
     void truncate(std::size_t size) { size_ = std::min(size_, size); }
 

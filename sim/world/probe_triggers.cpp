@@ -73,13 +73,30 @@ void ProbeTriggers::tell_rare_probe(const Host& host, Time now) {
     Seen& seen = seen_all_[host.index()].of(host.incarnation);
     const broker::Probes& probes = host.node()->probes();
     bool is_rare = false;
-    for (std::size_t i = 0; i < broker::probe_count; ++i) {
-        std::uint64_t const count = probes.count(static_cast<broker::Probe>(i));
-        if (count != seen.counts[i]) [[unlikely]] {
-            seen.counts[i] = count;
-            is_rare = std::exchange(rare_from_[i], now + quiet_time) <= now || is_rare;
+    auto const count_of = [&](std::size_t i) {
+        return probes.count(static_cast<broker::Probe>(i));
+    };
+    auto const look_at = [&](std::size_t first, std::size_t end) {
+        for (std::size_t i = first; i < end; ++i) {
+            if (std::exchange(seen.counts[i], count_of(i)) != count_of(i)) {
+                is_rare = std::exchange(rare_from_[i], now + quiet_time) <= now || is_rare;
+            }
+        }
+    };
+    // A step reaches few probes, so one comparison skips most blocks of them.
+    constexpr std::size_t block = 8;
+    std::size_t first = 0;
+    for (; first + block <= broker::probe_count; first += block) {
+        std::uint64_t differences = 0;
+#pragma GCC unroll 8
+        for (std::size_t i = 0; i < block; ++i) {
+            differences |= count_of(first + i) ^ seen.counts[first + i];
+        }
+        if (differences != 0) {
+            look_at(first, first + block);
         }
     }
+    look_at(first, broker::probe_count);
     if (is_rare) {
         faults_.tell(rare_probe_event, host.index());
     }
