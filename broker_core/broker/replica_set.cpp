@@ -39,7 +39,8 @@ ReplicaSet::ReplicaSet(const NodeConfig& config, Disk& disk, Probes& probes,
 }
 
 bool ReplicaSet::serving() const {
-    return std::all_of(replicas_.begin(), replicas_.end(),
+    // Each step of a start asks, and the last replicas begin to serve last.
+    return std::all_of(replicas_.rbegin(), replicas_.rend(),
                        [](const auto& replica) { return !replica || replica->serving(); });
 }
 

@@ -134,6 +134,12 @@ DiskImage DiskFiles::image() const {
     return image;
 }
 
+ByteSpan DiskFiles::durable_bytes(std::string_view name) const {
+    auto const found = directory_.durable().find(name);
+    return found == directory_.durable().end() ? ByteSpan{}
+                                               : contents_.at(found->second).durable.written.span();
+}
+
 bool DiskFiles::matches_image(const DiskImage& image) const {
     const Directory::Names& names = directory_.durable();
     // The newest segments come last, and differ most often.

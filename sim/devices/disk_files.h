@@ -70,6 +70,8 @@ public:
 
     /// The durable files: the state after a power loss that drops every unsynced change.
     [[nodiscard]] DiskImage image() const;
+    /// The written part of one file of image(); empty if it has none of that name.
+    [[nodiscard]] ByteSpan durable_bytes(std::string_view name) const;
     /// Whether image() would equal `image`. Copies nothing.
     [[nodiscard]] bool matches_image(const DiskImage& image) const;
     /// The name and content of each file as a process would read it now, including damage, but

@@ -248,12 +248,9 @@ void Oracle::check_clean_mark(const Host& host, const broker::wal::RecoveryRepor
 // Otherwise a copy of the directory that lacks the partition would pass for complete. This reads
 // the manifest from the media, without the broker's decoder.
 void Oracle::check_listed(const Host& host, PartitionId partition) {
-    DiskImage const durable = host.disk->files().image();
-    auto const manifest =
-        std::ranges::find(durable, broker::server::manifest_name, &FileImage::name);
+    ByteSpan const manifest = host.disk->files().durable_bytes(broker::server::manifest_name);
     require(violations_, "R27.unlisted",
-            manifest != durable.end() && broker::server::as_text(manifest->written.span())
-                                             .contains(fmt::format("\nheld {}\n", partition)),
+            broker::server::as_text(manifest).contains(fmt::format("\nheld {}\n", partition)),
             host.number, "serves {}, which its durable manifest does not list", name_of(partition));
 }
 

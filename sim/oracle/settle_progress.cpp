@@ -102,7 +102,7 @@ void SettleProgress::look_at_disk(const Host& host) {
 void SettleProgress::look_at_replica(const Host& host, const broker::Replica& replica) {
     PartitionId const partition = replica.partition();
     const broker::raft::Log& log = replica.raft().log();
-    LogIndex& own = work_.try_emplace({host.number, partition}, log.last_index()).first->second;
+    LogIndex& own = work_.try_emplace({partition, host.number}, log.last_index()).first->second;
     // Members of groups commit offsets without end, and G4 has its own deadline.
     for (LogIndex index = log.last_index(); index > std::max(own, log.start()) &&
                                             partition.value() != oracle_.config.offsets_partition;
@@ -110,8 +110,9 @@ void SettleProgress::look_at_replica(const Host& host, const broker::Replica& re
         own = log.at(index).control ? own : index;
     }
     LogIndex work;
-    for (const auto& [of, last] : work_) {
-        work = of.second == partition ? std::max(work, last) : work;
+    for (auto one = work_.lower_bound({partition, 0});
+         one != work_.end() && one->first.first == partition; ++one) {
+        work = std::max(work, one->second);
     }
     note({Measure::stored, host.number, partition.value(), 0},
          std::min(oracle_.truth().stored_log(host.number, partition).last_index(), work).value());

@@ -58,8 +58,8 @@ private:
     std::map<Key, std::uint64_t> highest_;
     std::map<std::uint32_t, Start> starts_;                                // by host
     std::map<std::pair<std::uint32_t, PartitionId>, Transfer> transfers_;  // by follower
-    /// By host and partition: the end of its log at first sight, or its last batch of a client.
-    std::map<std::pair<std::uint32_t, PartitionId>, LogIndex> work_;
+    /// By partition and host: the end of its log at first sight, or its last batch of a client.
+    std::map<std::pair<PartitionId, std::uint32_t>, LogIndex> work_;
     bool are_clients_done_ = false;
     bool has_advanced_ = false;
 };
