@@ -214,7 +214,7 @@ def events_page(tables: Tables) -> Iterator[str]:
     yield EVENTS
     yield "## Measurements"
     yield MEASUREMENTS
-    subjects = ["", "partition", "group", "broker"]
+    subjects = ["", "partition", "partition, step or producer", "group", "broker"]
     units = ["number", "time", "size", "rate", "percentage", "brokers"]
     kinds = ["state", "total", "summary"]
     yield table(["name", "of a", "is a", "meaning"],

@@ -50,6 +50,10 @@ struct Activity {
     std::uint64_t disk_met = 0;            // disk operations that a stall could have held
     std::uint64_t disk_timed = 0;          // disk operations that take time
     std::uint64_t transfers = 0;           // TimeoutNow messages received
+    std::uint64_t bytes_from_clients = 0;
+    std::uint64_t bytes_to_clients = 0;
+    std::uint64_t bytes_from_peers = 0;
+    std::uint64_t bytes_to_peers = 0;  // that have arrived
 };
 
 /// The members of a partition. Each list is ascending.
@@ -117,7 +121,7 @@ public:
     /// Includes the outgoing voters of a joint configuration, except on real brokers.
     [[nodiscard]] virtual std::vector<std::uint32_t> voters_of(std::uint32_t partition) const = 0;
     /// The hosts, ascending, that have this role in the partition: candidate, learner, lagging,
-    /// tiebreaker or former_leader.
+    /// tiebreaker, former_leader, or leader in its own view.
     [[nodiscard]] virtual std::vector<std::uint32_t> hosts_in_role(
         TargetKind /*role*/, std::uint32_t /*partition*/) const {
         unsupported();
@@ -145,7 +149,7 @@ public:
     [[nodiscard]] virtual std::vector<std::uint32_t> in_sync_of(std::uint32_t /*partition*/) const {
         unsupported();
     }
-    /// The last index in the host's log; nullopt if it does not serve the partition.
+    /// The last index in the host's log; nullopt if that is not known now.
     [[nodiscard]] virtual std::optional<std::uint64_t> log_end(std::uint32_t /*host*/,
                                                                std::uint32_t /*partition*/) const {
         unsupported();

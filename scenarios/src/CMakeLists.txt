@@ -18,7 +18,7 @@ brokersim_library(brokersim_scenarios brokersim::scenarios NOT_IN_RUNS
             check/check_groups.cpp check/check_proof.cpp check/check_references.cpp
             check/check_system.cpp check/meaning.cpp load/parser.cpp
             load/scenario_cache.cpp
-    LINK broker::topics brokersim::faults brokersim::files brokersim::terms)
+    LINK broker::protocol broker::topics brokersim::faults brokersim::files brokersim::terms)
 # The parser reads the descriptors of faults, which stand beside the code that injects them.
 target_link_libraries(brokersim_scenarios PUBLIC brokersim::fault_kinds)
 brokersim_library(brokersim_scenario_tools brokersim::scenario_tools NOT_IN_RUNS

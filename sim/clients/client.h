@@ -89,10 +89,10 @@ public:
         return false;
     }
     /// Reports a named event on a broker (0-based), which may trigger a fault of the scenario.
-    virtual void happened(std::string_view event, std::uint32_t broker) {
-        (void)event;
-        (void)broker;
-    }
+    virtual void happened(std::string_view /*event*/, std::uint32_t /*broker*/) {}
+    /// The same for an event that is about an error code.
+    virtual void refused(std::string_view /*event*/, std::uint32_t /*broker*/,
+                         broker::protocol::KafkaError /*error*/) {}
     /// Whether the faults are over, and the cluster is to come to rest.
     [[nodiscard]] virtual bool is_settling() const { return false; }
 

@@ -345,7 +345,7 @@ void Producer::on_part(const RequestTag& tag, const protocol::ProducePartitionRe
         finish(partition, tag.batch, OpType::ok, -1);  // appended earlier, offset unknown
         return;
     }
-    port_.happened("produce_error", cluster_.leader(partition).value_or(cluster_.contact()));
+    port_.refused("produce_error", batch->leader, part.error);
     bool const unknown = !definitely_not_appended(part.error);
     batch->maybe_appended = batch->maybe_appended || unknown;
     if (part.error == KafkaError::not_leader_or_follower ||

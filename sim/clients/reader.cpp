@@ -334,6 +334,8 @@ void Reader::on_fetch(const RequestTag& tag, std::size_t place,
     const protocol::FetchPartitionResponse& part = *answer;
     partition.epoch = part.error == KafkaError::none ? answer_->epoch(place) : -1;
     if (part.error != KafkaError::none) {
+        port_.refused("fetch_error", cluster_.leader(index).value_or(cluster_.contact()),
+                      part.error);
         end_poll(index, reports::OpType::info);
         if (means_stale_leader(part.error)) {
             cluster_.forget_leader(index);

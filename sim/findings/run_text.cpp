@@ -123,6 +123,10 @@ std::string violation_lines(const RunResult& result, Detail detail) {
                 one.exhibit);
         }
     }
+    if (result.violations.size() > count) {
+        broker::append_text(text, "  and {} more, which --verbose lists\n",
+                            result.violations.size() - count);
+    }
     if (result.stuck) {
         add(fmt::format("STUCK {}: {}", result.stuck->id, result.stuck->text),
             result.stuck->exhibit);

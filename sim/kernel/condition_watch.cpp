@@ -1,11 +1,10 @@
 // Finds the window of each expectation, and compares the values in it with the bound.
 #include "sim/kernel/condition_watch.h"
 
-#include "sim/kernel/meters.h"
-
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <set>
 
 namespace brokersim {
@@ -14,18 +13,20 @@ namespace {
 /// "Another broker than n1" is neither met nor missed while there is no broker at all.
 bool is_open(const Condition& condition, std::int64_t value) {
     return condition.relation == Relation::differs && value == 0 && condition.brokers &&
-           !condition.brokers->empty();
+           (!condition.brokers->empty() || condition.other);
 }
 
-bool holds_for(const Condition& condition, std::int64_t value, FaultEngine& faults) {
-    std::int64_t bound = condition.bound;
-    if (condition.brokers) {
-        broker::Random unused{0, "condition"};  // the targets are definite
-        for (const Target& target : *condition.brokers) {
-            for (std::uint32_t const host : faults.resolve(target, unused)) {
-                bound |= std::int64_t{1} << host;
-            }
-        }
+/// Both sides of a condition at one moment.
+struct Reading {
+    std::int64_t value = 0;
+    std::int64_t bound = 0;
+    bool is_rounded_down = false;  // the bound is a little more
+};
+
+bool holds_for(const Condition& condition, const Reading& reading) {
+    auto const [value, bound, is_rounded_down] = reading;
+    if (is_rounded_down && value == bound) {
+        return condition.is_upper_bound() || condition.relation == Relation::differs;
     }
     switch (condition.relation) {
         case Relation::at_most:
@@ -48,6 +49,107 @@ bool holds_for(const Condition& condition, std::int64_t value, FaultEngine& faul
     return false;
 }
 
+/// Reads both sides of a condition, for one partition, group or broker.
+class Gauge {
+public:
+    /// One for each meter of the left side. The condition must outlive them.
+    static std::vector<Gauge> all_for(const Condition& condition, const MeteredRun& of) {
+        std::vector<Metered> left = meters_for(condition, of);
+        std::vector<Metered> earlier =
+            condition.is_against_before ? meters_for(condition, of) : std::vector<Metered>{};
+        std::vector<Gauge> gauges;
+        for (std::size_t i = 0; i < left.size(); ++i) {
+            Gauge gauge{condition, std::move(left[i]), of.run.faults};
+            if (condition.is_against_before) {
+                gauge.right_.push_back(std::move(earlier[i]));
+            } else if (condition.other) {
+                gauge.right_ = meters_for(*condition.other, of);
+            }
+            if (!condition.other || !gauge.right_.empty()) {
+                gauges.push_back(std::move(gauge));
+            }
+        }
+        return gauges;
+    }
+
+    /// before: the time before the window.
+    void add(const reports::History::Op& op, const TimeWindow& window, const TimeWindow& before) {
+        left.meter->add(op, window);
+        for (const Metered& one : right_) {
+            one.meter->add(op, condition_->is_against_before ? before : window);
+        }
+    }
+
+    void finish(const TimeWindow& window, const TimeWindow& before) {
+        left.meter->finish(window);
+        for (const Metered& one : right_) {
+            one.meter->finish(condition_->is_against_before ? before : window);
+        }
+    }
+
+    /// Returns nullopt unless both sides have a value. The meters of summaries rest until
+    /// `is_last`.
+    std::optional<Reading> read(Time now, const TimeWindow& window, const TimeWindow& before,
+                                bool is_last = false) {
+        const Condition& condition = *condition_;
+        if (condition.other) {
+            follow(right_, *condition.other->row, now,
+                   condition.is_against_before ? before : window, is_last, right_value_);
+        }
+        bool const is_new = follow({&left, 1}, *condition.row, now, window, is_last, left_value_);
+        if (!left_value_ || !(is_new || is_last) || (condition.other && !right_value_)) {
+            return std::nullopt;
+        }
+        Reading reading{*left_value_, condition.bound};
+        if (condition.other) {
+            __extension__ auto const product = static_cast<__int128>(*right_value_) * reading.bound;
+            __extension__ auto const whole = std::min<__int128>(product / 1'000'000'000, INT64_MAX);
+            reading.bound = static_cast<std::int64_t>(whole);
+            reading.is_rounded_down = product % 1'000'000'000 != 0;
+        } else if (condition.brokers) {
+            broker::Random unused{0, "condition"};  // the targets are definite
+            for (const Target& target : *condition.brokers) {
+                for (std::uint32_t const host : faults_->resolve(target, unused)) {
+                    reading.bound |= std::int64_t{1} << host;
+                }
+            }
+        }
+        return reading;
+    }
+
+    Metered left;
+
+private:
+    Gauge(const Condition& condition, Metered metered, FaultEngine& faults)
+        : left{std::move(metered)}, condition_{&condition}, faults_{&faults} {}
+
+    /// Stores the sum of the meters if it counts now, and returns whether it does. A state counts
+    /// within its window, and a total also later, since a message may be answered then.
+    static bool follow(std::span<const Metered> meters, const MeasureRow& row, Time now,
+                       const TimeWindow& window, bool is_last, std::optional<std::int64_t>& value) {
+        if (row.kind == MeasureRow::Kind::summary && !is_last) {
+            return false;
+        }
+        std::optional<std::int64_t> sum;
+        for (const Metered& one : meters) {
+            if (std::optional<std::int64_t> const part = one.meter->read(now, window)) {
+                sum = sum.value_or(0) + *part;
+            }
+        }
+        bool const counts = sum && (row.kind == MeasureRow::Kind::level
+                                        ? window.has(now)
+                                        : now >= window.from && window.from < window.until);
+        value = counts ? sum : value;
+        return counts;
+    }
+
+    const Condition* condition_;
+    FaultEngine* faults_;
+    std::vector<Metered> right_;
+    std::optional<std::int64_t> left_value_;
+    std::optional<std::int64_t> right_value_;
+};
+
 /// Calls `visit` with one trigger for each condition that the faults and steps wait for.
 template <class Visit>
 void for_each_awaiting(const RunConfig& config, Visit visit) {
@@ -66,20 +168,19 @@ void for_each_awaiting(const RunConfig& config, Visit visit) {
 
 struct ConditionWatch::Awaited {
     Condition condition;
-    std::vector<Metered> meters = {};
+    std::vector<Gauge> gauges = {};
 
     /// Calls `visit` with each meter for which it holds. Counts begin at `since`.
     template <class Visit>
-    void look(std::span<const reports::History::Op> ops, Time now, Time since, FaultEngine& faults,
-              Visit visit) const {
+    void look(std::span<const reports::History::Op> ops, Time now, Time since, Visit visit) {
         TimeWindow const open{since, Time::never()};
-        for (const auto& [name, meter] : meters) {
+        for (Gauge& gauge : gauges) {
             for (const reports::History::Op& op : ops) {
-                meter->add(op, open);
+                gauge.add(op, open, {});
             }
-            if (std::optional<std::int64_t> const value = meter->read(now, open);
-                value && open.has(now) && holds_for(condition, *value, faults)) {
-                visit(*meter);
+            if (std::optional<Reading> const reading = gauge.read(now, open, {});
+                reading && holds_for(condition, *reading)) {
+                visit(*gauge.left.meter);
             }
         }
     }
@@ -95,7 +196,7 @@ public:
             fault_ = &*fault;
         } else if (cue.condition) {
             awaited_ = {*cue.condition};
-            awaited_.meters = meters_for(*cue.condition, watch.run_, watch.history_);
+            awaited_.gauges = Gauge::all_for(*cue.condition, watch.of_);
         } else if (!cue.id.empty()) {
             step_listener_ = faults_.listen(step_done_, random_, {WorkKind::phase, 0, 0, 0});
         }
@@ -104,7 +205,9 @@ public:
     /// A condition counts only from `since` on.
     void look(std::span<const reports::History::Op> ops, Time now, Time since) {
         if (at_ == Time::never()) {
-            awaited_.look(ops, now, since, faults_, [&](const Meter&) { at_ = now; });
+            std::size_t holding = 0;  // as in an expectation, it must hold for each subject
+            awaited_.look(ops, now, since, [&](const Meter&) { ++holding; });
+            at_ = holding > 0 && holding == awaited_.gauges.size() ? now : at_;
             at_ = step_listener_ && faults_.heard_by(*step_listener_) > 0 ? now : at_;
         }
     }
@@ -137,65 +240,77 @@ private:
 /// One expectation, for one of its meters.
 class ConditionWatch::Tracker {
 public:
-    Tracker(const ConditionWatch& watch, const Expectation& of, Metered metered)
+    /// slice: its number from 0, if the expectation has slices.
+    Tracker(const ConditionWatch& watch, const Expectation& of, Gauge gauge, std::int64_t slice)
         : expectation{of},
-          name_{std::move(metered.name)},
-          meter_{std::move(metered.meter)},
+          gauge_{std::move(gauge)},
+          slice_{slice},
           faults_{watch.run_.faults},
           settled_{watch.settled_},
           after_{watch, of.after},
+          then_{watch, of.then},
           until_{watch, of.until_cue} {}
 
     /// ops: those since the last call.
     void look(std::span<const reports::History::Op> ops, Time now) {
         after_.look(ops, now, faults_.began());
-        until_.look(ops, now, window().from);
-        if (!is_in_history(row_.measure)) {
-            step(now);
-        }
-    }
-
-    void step(Time now) {
-        TimeWindow const open = window();
-        if (row_.kind == Kind::summary) {
+        then_.look(ops, now, after_.at());
+        until_.look(ops, now, whole_window().from);
+        if (is_replayed_) {
             return;
         }
-        std::optional<std::int64_t> const value = meter_->read(now, open);
-        // A message of the window may still wait when the window ends.
-        bool const is_growing = row_.kind == Kind::total && when_ != When::once && now >= open.from;
-        if (value && (open.has(now) || (is_growing && open.from < open.until))) {
-            take(*value, now);
+        if (expectation.condition.is_mixed()) {
+            for (const reports::History::Op& op : ops) {
+                gauge_.add(op, window(), before());
+            }
         }
+        step(now);
     }
 
-    void replay(const reports::History& history, Time end) {
+    /// Reads the history, if only the history matters, and then the summaries.
+    void finish(const reports::History& history, Time end) {
         TimeWindow const open = window();
-        Time last;
-        auto const pass_to = [&](Time now) {
-            // The window need not have an op at its ends.
-            for (Time const edge : {open.from, open.until - Duration{1}}) {
-                if (last < edge && edge < now) {
-                    step(edge);
+        TimeWindow const earlier = before();
+        if (is_replayed_) {
+            std::array edges{earlier.until - Duration{1}, open.from, open.until - Duration{1}};
+            Time last;
+            auto const pass_to = [&](Time now) {
+                for (Time const edge : edges) {  // a window need not have an op at its ends
+                    if (last < edge && edge < now) {
+                        step(edge);
+                    }
                 }
+                last = now;
+            };
+            for (const reports::History::Op& op : history.ops()) {
+                // A fault and its op share their instant with the ops before them.
+                if (Time{op.time} > last) {
+                    step(last);
+                    pass_to(Time{op.time});
+                }
+                gauge_.add(op, open, earlier);
             }
-            last = now;
-        };
-        for (const reports::History::Op& op : history.ops()) {
-            pass_to(std::max(last, Time{op.time}));
-            meter_->add(op, open);
             step(last);
+            pass_to(end);
         }
-        pass_to(end);
-        step(end);
-        if (row_.kind == Kind::summary && open.from < std::min(open.until, end)) {
-            last_ = worst_ = meter_->read(end, open);
+        if (is_replayed_ || expectation.condition.is_mixed()) {
+            gauge_.finish(open, earlier);
+            step(end);
+        }
+        if (expectation.condition.is_summary() && open.from < std::min(open.until, end)) {
+            last_ = worst_ = gauge_.read(end, open, earlier, true);
         }
     }
 
     [[nodiscard]] Measured outcome(Time end) const {
         using enum Measured::Outcome;
         TimeWindow const open = window();
-        Measured measured{expectation, held, when_ == When::at_end ? last_ : worst_, unit_};
+        Measured measured{expectation, held,
+                          (when_ == When::at_end ? last_ : worst_).transform([](Reading one) {
+                              return one.value;
+                          }),
+                          unit_};
+        const std::string& name = gauge_.left.name;
         auto const conclude = [&](Measured::Outcome outcome, std::string text, Time at = {}) {
             measured.outcome = outcome;
             measured.text = std::move(text);
@@ -208,114 +323,158 @@ public:
                 first_.transform([&](auto& one) { return (one.at - open.from).nanoseconds(); });
         }
         if (first_ && when_ != When::once) {
-            return conclude(
-                broken,
-                fmt::format(
-                    "{} is {}{}", name_, value_text(unit_, first_->value),
-                    *worst_ == first_->value ? "" : ", and at worst " + value_text(unit_, *worst_)),
-                first_->at);
+            return conclude(broken,
+                            fmt::format("{} is {}{}", name, text_of(first_->reading),
+                                        worst_->value == first_->reading.value
+                                            ? ""
+                                            : ", and at worst " + text_of(*worst_)),
+                            first_->at);
         }
         bool const is_cut = settled_ == Time::never() && open.until > end;
-        if (!last_ || (!first_ && is_cut)) {
-            return conclude(not_evaluated, open.from == Time::never() ? after_.why_missing()
-                                           : until_.at() <= open.from
-                                               ? "the end of its window had come when it began"
-                                           : is_cut || open.from >= open.until
-                                               ? "the run ended too early"
-                                               : name_ + " had no value in its window");
+        if (!last_ || (!first_ && is_cut) || (expectation.every && open.from == open.until)) {
+            return conclude(not_evaluated,
+                            open.from == Time::never()
+                                ? (after_.at() == Time::never() ? after_ : then_).why_missing()
+                            : until_.at() <= open.from
+                                ? "the end of its window had come when it began"
+                            : is_cut || open.from >= open.until ? "the run ended too early"
+                            : expectation.condition.other ? "one of its sides had no value"
+                                                          : name + " had no value in its window");
         }
         if (when_ == When::once && !first_) {
             return expectation.until && open.until == settled_
                        ? conclude(not_evaluated, "the run ended before its window did")
-                       : conclude(broken,
-                                  fmt::format("{} is still {}", name_, value_text(unit_, *last_)),
+                       : conclude(broken, fmt::format("{} is still {}", name, text_of(*last_)),
                                   open.until);
         }
-        return when_ != When::at_end || is_met_at_end()
+        return when_ != When::at_end || holds_for(expectation.condition, *last_)
                    ? measured
-                   : conclude(broken, fmt::format("{} is {}", name_, value_text(unit_, *last_)),
+                   : conclude(broken, fmt::format("{} is {}", name, text_of(*last_)),
                               std::min(open.until, end));
     }
 
     const Expectation& expectation;
 
 private:
-    using Kind = MeasureRow::Kind;
     using When = Expectation::When;
 
     [[nodiscard]] TimeWindow window() const {
-        Time const origin = expectation.after.text.empty() ? faults_.began() : after_.at();
+        TimeWindow const whole = whole_window();
+        if (!expectation.every || whole.from == Time::never()) {
+            return whole;
+        }
+        Time const from = whole.from + *expectation.every * slice_;
+        return {from, from + *expectation.every <= whole.until ? from + *expectation.every : from};
+    }
+
+    [[nodiscard]] TimeWindow whole_window() const {
+        Time const origin = expectation.after.text.empty() ? faults_.began()
+                            : expectation.then.condition   ? then_.at()
+                                                           : after_.at();
         if (origin == Time::never()) {
             return {origin, origin};
         }
         Time const from = origin + expectation.from;
-        bool const is_patient = when_ == When::once || expectation.is_for_whole_run ||
-                                from >= faults_.ended() || !expectation.until_cue.text.empty() ||
-                                (when_ == When::at_end && row_.kind == Kind::level);
+        const Condition& condition = expectation.condition;
+        // A group may skip or repeat records only once the faults have ended.
+        bool const is_of_readers = condition.row->measure >= Measure::received &&
+                                   condition.row->measure <= Measure::commit_rewinds &&
+                                   condition.row->kind == MeasureRow::Kind::total;
+        bool const is_patient =
+            (is_of_readers && !expectation.every && !condition.is_against_before) ||
+            when_ == When::once || expectation.is_for_whole_run || from >= faults_.ended() ||
+            !expectation.until_cue.text.empty() ||
+            (when_ == When::at_end && !expectation.every &&
+             (condition.row->kind == MeasureRow::Kind::level ||
+              (condition.other && !condition.is_against_before)));
         Time const until = expectation.until ? origin + *expectation.until
                            : is_patient      ? settled_
                                              : faults_.ended();
         return {from, std::min({until, until_.at(), settled_})};
     }
 
-    void take(std::int64_t value, Time now) {
+    /// From the start of the run phase until `after`, or without it until the window begins.
+    [[nodiscard]] TimeWindow before() const {
+        return {faults_.began(),
+                expectation.after.text.empty() ? whole_window().from : after_.at()};
+    }
+
+    void step(Time now) {
+        TimeWindow const open = window();
+        std::optional<Reading> const reading = gauge_.read(now, open, before());
+        if (reading && (open.has(now) || when_ != When::once)) {
+            take(*reading, now);
+        }
+    }
+
+    void take(const Reading& reading, Time now) {
         const Condition& condition = expectation.condition;
-        bool const holds = holds_for(condition, value, faults_);
-        last_ = value;
-        held_last_ = holds;
+        last_ = reading;
         bool const is_ordered = unit_ != MeasureUnit::brokers &&
                                 condition.relation != Relation::equal &&
                                 condition.relation != Relation::differs;
         bool const higher_is_worse = condition.is_upper_bound() != (when_ == When::never);
-        if (!worst_ || (is_ordered ? higher_is_worse == (value > *worst_) : !first_)) {
-            worst_ = value;
+        if (!worst_ || (is_ordered ? higher_is_worse == (reading.value - reading.bound >
+                                                         worst_->value - worst_->bound)
+                                   : !first_)) {
+            worst_ = reading;
         }
-        if (!first_ && when_ != When::at_end && holds == (when_ != When::always) &&
-            !is_open(condition, value)) {
+        if (!first_ && when_ != When::at_end &&
+            holds_for(condition, reading) == (when_ != When::always) &&
+            !is_open(condition, reading.value)) {
             // A gap grows between the ops that show it.
-            bool const has_grown = row_.measure == Measure::ack_gap && value > condition.bound;
-            first_ = {now - Duration{has_grown ? value - condition.bound - 1 : 0},
-                      has_grown ? condition.bound + 1 : value};
+            std::int64_t const grown =
+                condition.row->measure == Measure::ack_gap && reading.value > reading.bound
+                    ? reading.value - reading.bound - 1
+                    : 0;
+            first_ = {now - Duration{grown}, {reading.value - grown, reading.bound}};
         }
     }
 
-    /// Roles in the condition mean the brokers of the moment at which it was read.
-    [[nodiscard]] bool is_met_at_end() const {
-        return row_.kind == Kind::summary ? holds_for(expectation.condition, *last_, faults_)
-                                          : held_last_;
+    [[nodiscard]] std::string text_of(const Reading& reading) const {
+        return value_text(unit_, reading.value) +
+               (expectation.condition.other ? " against " + value_text(unit_, reading.bound) : "");
     }
 
     struct Moment {
         Time at;
-        std::int64_t value;
+        Reading reading;
     };
 
-    std::string name_;
-    std::unique_ptr<Meter> meter_;
+    Gauge gauge_;
+    std::int64_t slice_;
     FaultEngine& faults_;
     const Time& settled_;
     Cued after_;
+    Cued then_;
     Cued until_;
-    const MeasureRow& row_ = *expectation.condition.row;
     When when_ = expectation.when;
     MeasureUnit unit_ = expectation.condition.unit();
-    std::optional<std::int64_t> last_;
-    bool held_last_ = false;
-    std::optional<std::int64_t> worst_;
+    bool is_replayed_ =
+        is_in_history(expectation.condition.row->measure) && !expectation.condition.is_mixed();
+    std::optional<Reading> last_;
+    std::optional<Reading> worst_;
     std::optional<Moment> first_;  // at which `always` or `never` broke, or `once` held
 };
 
-ConditionWatch::ConditionWatch(const RunContext& run, const reports::History& history)
-    : run_{run}, history_{history} {
+ConditionWatch::ConditionWatch(const MeteredRun& of) : of_{of} {
+    const RunContext& run = of.run;
     for (const Expectation& expectation : run.config.expectations) {
-        for (Metered& metered : meters_for(expectation.condition, run, history)) {
-            trackers_.push_back(std::make_unique<Tracker>(*this, expectation, std::move(metered)));
+        std::int64_t const slices =
+            expectation.every
+                ? run.config.virtual_time.nanoseconds() / expectation.every->nanoseconds() + 1
+                : 1;
+        for (std::int64_t slice = 0; slice < slices; ++slice) {
+            for (Gauge& gauge : Gauge::all_for(expectation.condition, of)) {
+                trackers_.push_back(
+                    std::make_unique<Tracker>(*this, expectation, std::move(gauge), slice));
+            }
         }
     }
     for_each_awaiting(run.config, [&](const Trigger& trigger) {
         Awaited& awaited =
             *awaited_.emplace_back(std::make_unique<Awaited>(condition_of(trigger, run.config)));
-        awaited.meters = meters_for(awaited.condition, run, history);
+        awaited.gauges = Gauge::all_for(awaited.condition, of);
     });
 }
 
@@ -325,7 +484,8 @@ std::vector<Condition> ConditionWatch::conditions_of(const RunConfig& config) {
     std::vector<Condition> all;
     for (const Expectation& expectation : config.expectations) {
         all.push_back(expectation.condition);
-        for (const Cue* const cue : {&expectation.after, &expectation.until_cue}) {
+        for (const Cue* const cue :
+             {&expectation.after, &expectation.then, &expectation.until_cue}) {
             if (cue->condition) {
                 all.push_back(*cue->condition);
             }
@@ -333,6 +493,11 @@ std::vector<Condition> ConditionWatch::conditions_of(const RunConfig& config) {
     }
     for_each_awaiting(config,
                       [&](const Trigger& one) { all.push_back(condition_of(one, config)); });
+    for (std::size_t i = 0; i < all.size(); ++i) {
+        if (std::shared_ptr const other = all[i].other) {
+            all.push_back(*other);
+        }
+    }
     return all;
 }
 
@@ -343,7 +508,7 @@ void ConditionWatch::look(std::uint64_t event) {
         settled_ = std::min(settled_, now);
     }
     std::span const ops =
-        std::span{history_.ops()}.subspan(std::exchange(ops_seen_, history_.ops().size()));
+        std::span{of_.history.ops()}.subspan(std::exchange(ops_seen_, of_.history.ops().size()));
     for (const auto& tracker : trackers_) {
         tracker->look(ops, now);
     }
@@ -351,7 +516,7 @@ void ConditionWatch::look(std::uint64_t event) {
         return;
     }
     for (const auto& awaited : awaited_) {
-        awaited->look(ops, now, run_.faults.began(), run_.faults, [&](const Meter& meter) {
+        awaited->look(ops, now, run_.faults.began(), [&](const Meter& meter) {
             run_.faults.tell(awaited->condition.text, meter.host);
         });
     }
@@ -365,9 +530,7 @@ std::vector<Measured> ConditionWatch::finish() {
             if (&tracker->expectation != &expectation) {
                 continue;
             }
-            if (is_in_history(expectation.condition.row->measure)) {
-                tracker->replay(history_, run_.now());
-            }
+            tracker->finish(of_.history, run_.now());
             Measured one = tracker->outcome(run_.now());
             one.event = static_cast<std::uint64_t>(
                 std::ranges::upper_bound(event_times_, one.broken_at) - event_times_.begin());
@@ -375,7 +538,10 @@ std::vector<Measured> ConditionWatch::finish() {
             auto const badness = [](const Measured& of) {
                 bool const is_lower =
                     of.is_demand() && of.expectation.when != Expectation::When::once;
-                return std::tuple{of.outcome, -of.broken_at.nanoseconds(),
+                // A slice without a value says nothing about the others.
+                bool const counts =
+                    !of.expectation.every || of.outcome != Measured::Outcome::not_evaluated;
+                return std::tuple{counts, of.outcome, -of.broken_at.nanoseconds(),
                                   of.value.value_or(0) * (is_lower ? -1 : 1)};
             };
             if (!worst || badness(one) > badness(*worst)) {

@@ -5,8 +5,7 @@
 // it earlier.
 #pragma once
 
-#include "reports/history.h"
-#include "sim/kernel/run_context.h"
+#include "sim/kernel/meters.h"
 #include "sim/rules/measured.h"
 
 #include <deque>
@@ -17,13 +16,13 @@ namespace brokersim {
 
 class ConditionWatch {
 public:
-    /// Requires that the faults are connected. The history and the run must outlive it.
-    ConditionWatch(const RunContext& run, const reports::History& history);
+    /// Requires that the faults are connected.
+    explicit ConditionWatch(const MeteredRun& of);
     ConditionWatch(const ConditionWatch&) = delete;
     ConditionWatch& operator=(const ConditionWatch&) = delete;
     ~ConditionWatch();
 
-    /// Those of its expectations and their cues, and those that its faults and steps wait for.
+    /// Returns the conditions of the expectations, cues and triggers, and their right sides.
     static std::vector<Condition> conditions_of(const RunConfig& config);
 
     /// Call after each event, with its number; 0 if events have none.
@@ -36,8 +35,8 @@ private:
     struct Awaited;
     class Cued;
 
-    RunContext run_;
-    const reports::History& history_;
+    MeteredRun of_;
+    const RunContext& run_ = of_.run;
     Time settled_ = Time::never();  // when the final read began
     std::vector<std::unique_ptr<Tracker>> trackers_;
     std::vector<std::unique_ptr<Awaited>> awaited_;

@@ -3,6 +3,7 @@
 
 #include "reports/history.h"
 #include "sim/kernel/run_context.h"
+#include "sim/kernel/workload.h"
 
 #include <cstdint>
 #include <memory>
@@ -26,6 +27,8 @@ public:
 
     /// A meter of the history gets each op once, in their order.
     virtual void add(const reports::History::Op& /*op*/, const TimeWindow& /*window*/) {}
+    /// Call it when the history is complete, before the last read().
+    virtual void finish(const TimeWindow& /*window*/) {}
     /// Call it at least after each change of the value. Returns nullopt if there is none now.
     virtual std::optional<std::int64_t> read(Time now, const TimeWindow& window) = 0;
 
@@ -33,15 +36,20 @@ public:
     std::uint32_t host = 0;
 };
 
+/// The parts of a run that meters read. They must outlive the meters.
+struct MeteredRun {
+    RunContext run;
+    const reports::History& history;
+    const Workload& workload;
+};
+
 struct Metered {
     std::string name;  // "leader(orders/0)"
     std::unique_ptr<Meter> meter;
 };
 
-/// One meter, or one for each partition, group or broker if the condition names none of them and
-/// is about their state. All arguments must outlive the meters.
-std::vector<Metered> meters_for(const Condition& condition, const RunContext& run,
-                                const reports::History& history);
+/// One meter, or one for each partition, group or broker for which the condition must hold.
+std::vector<Metered> meters_for(const Condition& condition, const MeteredRun& of);
 
 /// The condition that the trigger of a run waits for.
 Condition condition_of(const Trigger& trigger, const RunConfig& config);

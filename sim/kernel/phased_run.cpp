@@ -24,7 +24,8 @@ PhasedRun::PhasedRun(const RunConfig& drawn, std::uint32_t clients, Trace& to)
 void PhasedRun::connect(const FaultReach& reach, const reports::History& history) {
     faults.connect(reach);
     if (!ConditionWatch::conditions_of(config).empty()) {
-        conditions = std::make_unique<ConditionWatch>(context(), history);
+        workload.keep_messages();
+        conditions = std::make_unique<ConditionWatch>(MeteredRun{context(), history, workload});
     }
 }
 

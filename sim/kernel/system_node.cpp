@@ -25,6 +25,17 @@ std::vector<std::string> log_labels(const RunConfig& config) {
     return labels;
 }
 
+std::vector<std::uint32_t> logs_of(std::string_view subject, const RunConfig& config) {
+    std::vector<std::string> const labels = log_labels(config);
+    std::vector<std::uint32_t> ids;
+    for (std::uint32_t id = 0; id < labels.size(); ++id) {
+        if (is_part_of(labels[id], subject)) {
+            ids.push_back(id);
+        }
+    }
+    return ids;
+}
+
 SystemNode::SystemNode(const HostSpec& spec, const SystemContext& run)
     : host{spec, life}, run_{run}, random_{spec.seed, "system.random", spec.number} {
     for (ReportedLogs& log : run.logs) {

@@ -38,6 +38,12 @@ struct SystemContext : RunContext {
 
 /// The names of the logs in histories, reports and the targets of faults: "orders/0".
 std::vector<std::string> log_labels(const RunConfig& config);
+/// Whether the log of this label belongs to `subject`: a partition, a topic, or empty for all.
+inline bool is_part_of(std::string_view label, std::string_view subject) {
+    return subject.empty() || label == subject || label.substr(0, label.rfind('/')) == subject;
+}
+/// The ids of the logs that belong to `subject`, ascending.
+std::vector<std::uint32_t> logs_of(std::string_view subject, const RunConfig& config);
 
 /// A datagram, or the answer to a client.
 struct Outgoing {

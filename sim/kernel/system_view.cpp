@@ -51,6 +51,12 @@ std::vector<std::uint32_t> SystemNodes::hosts_in_role(TargetKind role,
     if (role == TargetKind::learner) {
         return hosts_of(run_.logs[partition].members().learners);
     }
+    if (role == TargetKind::leader) {
+        return {std::from_range,
+                std::views::iota(0U, brokers()) | std::views::filter([&](std::uint32_t host) {
+                    return is_running(host) && run_.logs[partition].log(host + 1).leads;
+                })};
+    }
     if (std::optional<std::uint32_t> const former = run_.logs[partition].former_leader();
         former && role == TargetKind::former_leader) {
         return {*former - 1};

@@ -1,6 +1,8 @@
 // When a step begins, and which producer sends its next message to which partition.
 #include "sim/kernel/workload.h"
 
+#include "sim/kernel/system_node.h"
+
 #include <algorithm>
 
 namespace brokersim {
@@ -9,6 +11,9 @@ Workload::Workload(const RunContext& run) : run_{run} {
     steps_.reserve(run.config.steps.size());
     for (std::uint32_t step = 0; step < run.config.steps.size(); ++step) {
         steps_.push_back(Step{.random = {run.config.seed, "workload.step", step}});
+        if (const std::string& to = run.config.steps[step].to; !to.empty()) {
+            steps_.back().partitions = logs_of(to, run.config);
+        }
         if (const Trigger& trigger = run.config.steps[step].trigger;
             trigger.kind == Trigger::Kind::when) {
             run.faults.listen(trigger, steps_.back().random,
@@ -69,6 +74,14 @@ std::vector<std::string> Workload::unstarted() const {
     return ids;
 }
 
+const Workload::Message* Workload::find(std::uint32_t producer, std::int64_t sequence) const {
+    std::uint32_t const producers = run_.faults.reach().clients.producers_count();
+    std::int64_t const number = sequence * producers + producer - 1;
+    return producer == 0 || producer > producers || number >= std::ssize(messages_)
+               ? nullptr
+               : &messages_[static_cast<std::size_t>(number)];
+}
+
 void Workload::produce_next(std::uint32_t step) {
     ++turns_;
     Step& state = steps_[step];
@@ -81,7 +94,10 @@ void Workload::produce_next(std::uint32_t step) {
     const std::vector<std::uint32_t>& existing = reach.topics.existing_partitions();
     // The partition of the committed offsets takes no messages, and is never deleted.
     const std::optional<std::uint32_t>& internal = run_.config.offsets_partition;
-    auto const partitions = static_cast<std::uint32_t>(existing.size()) - (internal ? 1U : 0U);
+    std::vector<std::uint32_t> chosen;
+    std::ranges::set_intersection(state.partitions, existing, std::back_inserter(chosen));
+    auto const partitions = static_cast<std::uint32_t>(
+        config.to.empty() ? existing.size() - (internal ? 1U : 0U) : chosen.size());
     if (partitions == 0) {  // retry until a topic exists again
         schedule(config.interval, step_produces, step);
         return;
@@ -92,7 +108,11 @@ void Workload::produce_next(std::uint32_t step) {
     std::uint32_t const producer = next_message_ % producers;
     std::uint32_t const place = (next_message_ / producers + producer) % partitions;
     std::uint32_t const partition =
-        existing[internal && existing[place] >= internal ? place + 1 : place];
+        config.to.empty() ? existing[internal && existing[place] >= internal ? place + 1 : place]
+                          : chosen[state.sent++ % partitions];
+    if (keeps_messages_) {
+        messages_.push_back({run_.now(), next_message_, producer + 1, partition, step});
+    }
     ++next_message_;
     reach.clients.send_next(producer, partition);
     if (state.left > 0) {

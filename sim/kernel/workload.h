@@ -5,6 +5,7 @@
 #include "sim/kernel/run_context.h"
 
 #include <cstdint>
+#include <deque>
 #include <string>
 #include <vector>
 
@@ -30,6 +31,21 @@ public:
     /// How often a message was due, even if no topic existed to send it to.
     [[nodiscard]] std::uint64_t turns() const { return turns_; }
 
+    /// A message as the workload passed it to its producer.
+    struct Message {
+        Time at;
+        std::uint32_t number = 0;    // its place in messages()
+        std::uint32_t producer = 0;  // from 1
+        std::uint32_t partition = 0;
+        std::uint32_t step = 0;
+    };
+    /// Makes messages() list all that follow. Call it before the run phase.
+    void keep_messages() { keeps_messages_ = true; }
+    [[nodiscard]] const std::deque<Message>& messages() const { return messages_; }
+    /// The message with this sequence number of a producer (from 1); nullptr if it is none of the
+    /// workload's.
+    [[nodiscard]] const Message* find(std::uint32_t producer, std::int64_t sequence) const;
+
     // Values of Work::target in the workload's WorkKind::phase events.
     static constexpr std::uint32_t step_begins = 1;
     static constexpr std::uint32_t step_produces = 2;
@@ -40,6 +56,8 @@ private:
         bool started = false;
         /// Draws the hosts that the step's trigger and its `via` setting select.
         broker::Random random;
+        std::vector<std::uint32_t> partitions = {};  // those of StepConfig::to
+        std::uint32_t sent = 0;
     };
     void schedule(Duration after, std::uint32_t what, std::uint32_t step) const;
 
@@ -47,6 +65,8 @@ private:
     std::vector<Step> steps_;
     std::uint64_t turns_ = 0;
     std::uint32_t next_message_ = 0;  // round robin over producers and partitions
+    bool keeps_messages_ = false;
+    std::deque<Message> messages_;  // they keep their addresses
 };
 
 }  // namespace brokersim

@@ -157,8 +157,11 @@ public:
                        std::ranges::contains(config.steps, cue.id, &StepConfig::id);
             };
             bool const has_fault = is_played(one.after) && is_played(one.until_cue);
+            const Condition& right = one.condition.other ? *one.condition.other : one.condition;
             bool const is_seen = is_seen_by_clients(one.condition.row->measure) &&
-                                 !names_offsets(one.condition.text) && !one.after.condition &&
+                                 is_seen_by_clients(right.row->measure) &&
+                                 !one.condition.is_mixed() && !names_offsets(one.condition.text) &&
+                                 !one.after.condition && !one.then.condition &&
                                  !one.until_cue.condition;
             if (!is_seen || !has_fault) {
                 note(fmt::format("not judged, because {}: {}",
@@ -236,6 +239,11 @@ public:
     /// Adds a note for each workload setting that only simulated clients support, if any seed can
     /// draw it.
     void take_clients(const WorkloadSpec& workload) {
+        for (StepConfig& step : adapted_.config.steps) {
+            if (place_ != LivePlace::local && !std::exchange(step.to, "").empty()) {
+                note(fmt::format("step \"{}\" writes to all partitions of the topic", step.id));
+            }
+        }
         auto const has_contact = [](const StepSpec& step) { return step.via.has_value(); };
         std::pair<bool, const char*> const differences[] = {
             {workload.retry_budget.largest() > 0, "producers have no retry budget"},

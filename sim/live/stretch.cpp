@@ -54,7 +54,7 @@ void stretch(RunConfig& config, double factor) {
         multiply.all(step.trigger, step.interval);
     }
     for (Expectation& expectation : config.expectations) {
-        multiply.all(expectation.from, expectation.until);
+        multiply.all(expectation.from, expectation.until, expectation.every);
     }
     for (ProducerConfig& producer : config.producers) {
         multiply.all(producer.request_timeout, producer.ack_timeout, producer.delivery_timeout);

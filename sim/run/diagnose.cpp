@@ -91,7 +91,8 @@ private:
     bool is_violated_ = false;
 };
 
-/// Whether the run with this plan breaks the same rule first. Adds the events that it played.
+/// Whether the run with this plan breaks the same rule first, or the same expectation. Adds the
+/// events that it played.
 bool fails_alike(const Scenario& scenario, const RunOptions& options, const RunResult& failed,
                  const std::vector<Element>& plan, std::uint64_t& events) {
     UntilViolation watch;
@@ -100,6 +101,13 @@ bool fails_alike(const Scenario& scenario, const RunOptions& options, const RunR
     again.watch = options.checks.invariants ? &watch : nullptr;
     RunResult const run = play(scenario, failed.seed, again, nullptr);
     events += run.events;
+    if (const Measured* const broken = failed.broken_expectation();
+        broken != nullptr && failed.violated.front() == "L12") {
+        return std::ranges::any_of(run.measured, [&](const Measured& one) {
+            return one.outcome == Measured::Outcome::broken &&
+                   one.expectation.text() == broken->expectation.text();
+        });
+    }
     return (run.ended_by_watch || run.verdict == RunVerdict::fail) &&
            run.violated.front() == failed.violated.front();
 }

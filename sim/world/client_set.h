@@ -31,6 +31,10 @@ public:
     void happened(std::string_view event, std::uint32_t broker) override {
         oracle_.faults.tell(event, broker);
     }
+    void refused(std::string_view event, std::uint32_t broker,
+                 broker::protocol::KafkaError error) override {
+        oracle_.faults.tell(event, broker, 1, broker::protocol::name_of(error));
+    }
 
 private:
     Oracle& oracle_;

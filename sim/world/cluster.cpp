@@ -136,7 +136,13 @@ std::vector<std::uint32_t> Cluster::in_sync_of(std::uint32_t partition) const {
              leader->node()
                  ->placement_of(PartitionId{partition}, leader->at(oracle_.now()).now)
                  .in_sync) {
-            hosts.push_back(id.value() - 1);
+            // The leader may not know yet that the broker has a new disk.
+            if (leader->replica(PartitionId{partition})
+                    ->raft()
+                    .configuration()
+                    .contains(member(id.value() - 1))) {
+                hosts.push_back(id.value() - 1);
+            }
         }
     }
     return hosts;
@@ -144,8 +150,10 @@ std::vector<std::uint32_t> Cluster::in_sync_of(std::uint32_t partition) const {
 
 std::optional<std::uint64_t> Cluster::log_end(std::uint32_t host, std::uint32_t partition) const {
     const broker::Replica* const replica = hosts_[host].serving(PartitionId{partition});
-    return replica == nullptr ? std::nullopt
-                              : std::optional{replica->raft().log().last_index().value()};
+    return (replica == nullptr
+                ? oracle_.truth().stored_log(host + 1, PartitionId{partition}).last_index()
+                : replica->raft().log().last_index())
+        .value();
 }
 
 std::vector<std::uint32_t> Cluster::hosts_in_role(TargetKind role, std::uint32_t partition) const {
@@ -173,6 +181,10 @@ std::vector<std::uint32_t> Cluster::hosts_in_role(TargetKind role, std::uint32_t
         if (role == TargetKind::candidate) {
             if (std::holds_alternative<broker::raft::Candidate>(raft.role()) ||
                 std::holds_alternative<broker::raft::PreCandidate>(raft.role())) {
+                hosts.push_back(index);
+            }
+        } else if (role == TargetKind::leader) {
+            if (std::holds_alternative<broker::raft::Leader>(raft.role())) {
                 hosts.push_back(index);
             }
         } else if (role == TargetKind::learner) {

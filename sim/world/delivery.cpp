@@ -134,6 +134,8 @@ void Cluster::on_datagram(const Work& work) {
     if (!receives(host, datagram)) {
         return;
     }
+    host.activity.bytes_from_peers += datagram.bytes.size();
+    hosts_[datagram.from].activity.bytes_to_peers += datagram.bytes.size();
     if (datagram.word == bit_of(MessageWord::votes) && is_timeout_now(datagram.bytes)) {
         ++host.activity.transfers;
     }
@@ -268,6 +270,7 @@ void Cluster::on_room(const Work& work) {
 }
 
 void Cluster::deliver_request(Host& host, std::uint32_t connection, const FrameInFlight& frame) {
+    host.activity.bytes_from_clients += frame.bytes.size();
     ByteSpan const payload = ByteSpan{frame.bytes}.subspan(frame_prefix_bytes);
     if (oracle_.trace.observer() != nullptr) {
         oracle_.trace.observer()->on_request_received(host.number, host.incarnation, connection,

@@ -307,6 +307,7 @@ inline void Cluster::respond(Host& host, Effect& effect) {
 void Cluster::send_response(Host& host, Effect& effect, const RequestTag& tag,
                             const Oracle::Answer& answer) {
     oracle_.trace.fold(broker::hash_bytes(effect.bytes));
+    host.activity.bytes_to_clients += effect.bytes.size();
     if (!oracle_.network.connections().respond(effect.to, std::move(effect.bytes), answer.epoch,
                                                tag, answer.stored)) {
         oracle_.faults.tell("response_lost", host.index());

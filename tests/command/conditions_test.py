@@ -89,10 +89,165 @@ def test_groups(tmp_path):
     check_pairs(lambda *that: scenario(tmp_path, *that, script=[crash], workload=GROUP), [
         ("rebalances(billing) == 1", "rebalances == 0"),
         ("redelivered <= 30", "redelivered(billing) == 0"),
-        ({"once": "unowned == 0", "after": "gone", "from": "1ms", "within": "2s"},
-         {"always": "unowned == 0", "from": "1s"}),
+        ({"once": "unowned == 0", "after": "gone", "within": "2s"},
+         {"once": "unowned == 0", "after": "gone", "within": "10ms"}),
         ({"at_end": "members(billing) == 1", "until": "3s"}, {"always": "members >= 2"}),
         ({"once": "lag(billing) <= 2", "from": "2s"}, {"always": "lag(billing) <= 10"})])
+
+
+def test_what_a_group_received_and_committed(tmp_path):
+    crash = {"id": "gone", "at": "1500ms", "do": "member_crash", "target": "member(billing/1)",
+             "for": "1200ms"}
+    check_pairs(lambda *that: scenario(tmp_path, *that, script=[crash], workload=GROUP), [
+        ("received(billing) == acked", "received < 100% of acked"),
+        ("skipped == 0", "resets >= 1"),
+        ("commit_rewinds == 0", {"always": "commit_lag <= 100% of lag(billing)"}),
+        ({"at_end": "commit_lag <= 60"}, {"always": "commit_lag <= 30"}),
+        ({"at_end": "revoked == 0", "until": "2s"}, "revoked == 0")])
+
+
+def test_a_group_that_retention_overtakes(tmp_path):
+    stall = {"id": "stuck", "at": "500ms", "do": "member_stall", "target": "member(billing/1)",
+             "for": "3s"}
+    check_pairs(lambda *that: scenario(
+        tmp_path, *that, script=[stall], workload={"group": "billing", "payload": "500B"},
+        cluster={"topics": [{"name": "orders", "retention_time": "500ms"}]},
+        tuning={"wal.segment_bytes": "8KiB", "raft.snapshot_threshold": 10, "raft.trailing": 5}), [
+            ("resets == 1", "skipped == 0"),
+            ("fetch_error(OFFSET_OUT_OF_RANGE) == 1", "received == acked"),
+            ("commit_error == 0", "fetch_error(CORRUPT_MESSAGE) > 0")])
+
+
+def test_a_skip_after_the_faults_counts(tmp_path):
+    stall = {"id": "stuck", "at": "500ms", "do": "member_stall", "target": "member(billing/1)"}
+    check_pairs(lambda *that: scenario(
+        tmp_path, *that, script=[stall], workload={"group": "billing", "payload": "500B"},
+        cluster={"topics": [{"name": "orders", "retention_time": "500ms"}]},
+        tuning={"wal.segment_bytes": "8KiB", "raft.snapshot_threshold": 10, "raft.trailing": 5}), [
+            ({"at_end": "skipped == 0", "until": "4s"}, "skipped == 0")])
+
+
+def test_bounds_from_other_measurements_and_from_before(tmp_path):
+    check_pairs(lambda *that: scenario(tmp_path, *that), [
+        ("producer_retry <= 20% of acked", "producer_retry <= 0.1% of acked"),
+        ("acked(orders/0) == 50% of acked", "acked(orders/0) >= 50.1% of acked"),
+        ("max_latency >= 300% of p50_latency", "p99_latency(orders/0) <= p99_latency(orders/1)"),
+        ({"at_end": "throughput >= 95% of before", "after": "kill", "from": "2s"},
+         {"at_end": "throughput(orders/0) >= 50% of before", "after": "kill", "within": "100ms"}),
+        ({"once": "leader == before", "after": "kill", "from": "1ms"},
+         {"always": "leader == before", "after": "kill"}),
+        ({"always": "up >= 60% of before", "from": "500ms"},
+         {"always": "up >= before", "from": "500ms"}),
+        ({"always": "elections <= acked"}, {"always": "node_down >= 1% of acked"})])
+
+
+def test_steps_and_producers_as_subjects(tmp_path):
+    steps = [{"id": "calm", "at": "0s", "messages": 150, "to": "orders/1"},
+             {"id": "hot", "at": "900ms", "messages": 30, "to": "orders/0"}]
+    workload = {"steps": steps, "producers": 2}
+    check_pairs(lambda *that: scenario(tmp_path, *that, workload=workload), [
+        ("acked(step(calm)) == acked(orders/1)", "acked(step(hot)) != 30"),
+        ("max_latency(step(calm)) <= 50ms", "max_latency(step(hot)) <= 50ms"),
+        ("acked(client(p2)) == 90", "acked(client(p1)) == acked")])
+
+
+def test_subjects_of_several_parts(tmp_path):
+    stall = {"id": "stuck", "at": "1s", "do": "member_stall", "target": "member(billing/1)",
+             "for": "600ms"}
+    workload = {"group": "billing", "groups": 2, "members": 2, "consumers": 0}
+    check_pairs(lambda *that: scenario(tmp_path, *that, script=[stall], workload=workload), [
+        ("max_delivery_time(billing-2) <= 300ms", "max_delivery_time(billing, orders/1) <= 300ms"),
+        ({"always": "lag_time(billing-2) <= 300ms"}, {"always": "lag_time(billing) <= 500ms"}),
+        ("received(billing, orders/0) == acked(orders/0)", "received(billing, each) == acked"),
+        ("acked(each) == 100", "acked(orders, each) == 200"),
+        ("produce_entry(each) <= 60% of produce_entry", "produce_entry(each) >= 1"),
+        ("disk_written(each) >= 30% of disk_written", "disk_written(n1) <= 1KiB"),
+        ({"always": "leaderships(all) == 2"}, {"always": "leaderships(leader(orders/0)) == 0"})])
+
+
+def test_the_wait_in_a_producer_counts(tmp_path):
+    flood = {"steps": [{"id": "flood", "at": "0s", "messages": 4000, "rate": "40000/s"}],
+             "producers": 1, "max_in_flight": 1, "delivery_timeout": "2s"}
+    check_pairs(lambda *that: scenario(tmp_path, *that, script=[], workload=flood), [
+        ("max_queue_time >= 1s", "max_latency <= 1s"), ("p50_latency == 2s", "max_queue_time > 2s"),
+        ("failed >= 2000", "failed_share < 50%")])
+
+
+def test_a_finding_names_the_faults_that_its_own_expectation_needs(tmp_path):
+    told = run("run", scenario(tmp_path, "elections == 0", "node_down == 1"), "--seed", 1,
+               "--out", tmp_path).stderr
+    assert "elections is" in told and "needs no fault" not in told
+
+
+def test_slices_and_busy_disks(tmp_path):
+    check_pairs(lambda *that: scenario(tmp_path, *that), [
+        ("p90_latency <= 50ms", {"at_end": "p90_latency <= 50ms", "every": "250ms"}),
+        ({"at_end": "acked == 25", "every": "500ms"}, {"at_end": "up == 3", "every": "300ms"}),
+        ({"at_end": "disk_busy(each) <= 600ms", "every": "1s"}, "disk_busy(n2) <= 300ms"),
+        ({"at_end": "disk_busy(n1) == 0s", "after": "kill", "until": "end(kill)"},
+         "disk_busy(each) >= 3s")])
+
+
+def test_bytes_and_the_lag_of_one_replica(tmp_path):
+    check_pairs(lambda *that: scenario(tmp_path, *that), [
+        ("bytes_from_peers == bytes_to_peers",
+         "bytes_from_clients(each) <= 40% of bytes_from_clients"),
+        ("bytes_to_clients >= 20KiB", {"at_end": "bytes_from_peers(n1) > 0B", "every": "500ms"}),
+        ({"always": "replica_lag(orders/1, n3) <= 3"}, {"always": "replica_lag(n1) <= 3"}),
+        ({"always": "up == 3", "after": "kill", "then": "up == 3"},
+         {"always": "up == 3", "after": "up == 3"})])
+
+
+def test_a_gap_lasts_while_producers_give_up(tmp_path):
+    down = {"id": "down", "at": "500ms", "do": "crash", "target": ["n1", "n2"], "for": "3s"}
+    for seed in range(1, 6):
+        path = scenario(tmp_path, "ack_gap >= 2500ms", script=[down],
+                        workload={"delivery_timeout": "300ms"})
+        assert run("run", path, "--seed", seed, "--out", tmp_path).returncode == 0
+
+
+def test_a_member_joins_later_than_its_session_would_end(tmp_path):
+    workload = {**GROUP, "join_after": {"in_turn": ["0s", "3s"]}, "consumers": 0}
+    check_pairs(lambda *that: scenario(tmp_path, *that, script=[], workload=workload), [
+        ({"always": "members == 1", "until": "3s"}, {"always": "members == 1"})])
+
+
+def test_producers_take_values_in_turn(tmp_path):
+    workload = {"producers": 4, "acks": {"in_turn": ["all", "1"]}, "idempotent": False}
+    check_pairs(lambda *that: scenario(tmp_path, *that, script=[], workload=workload), [
+        ("ack_one_sent == acked(orders/0)", "ack_one_sent == 0"),
+        ("p50_latency(client(p2)) < p50_latency(client(p1))",
+         "p50_latency(client(p3)) < p50_latency(client(p4))")])
+
+
+@pytest.mark.parametrize("dead", [[], [{"id": "dead", "at": "1s", "do": "crash", "target": "n3"}]])
+def test_a_new_disk_is_behind_until_it_has_every_partition(tmp_path, dead):
+    new = {"id": "new", "at": "2s", "do": "replace", "target": "n3"}
+    check_pairs(lambda *that: scenario(tmp_path, *that, script=[*dead, new]), [
+        ({"once": "in_sync has n3", "after": "new"},
+         {"once": "in_sync has n3", "after": "new", "within": "1ms"}),
+        ({"once": "replica_lag <= 2", "after": "new"},
+         {"once": "replica_lag <= 2", "after": "new", "within": "1ms"}),
+        ({"always": "under_replicated >= 1", "after": "new", "until": "in_sync has n3"},
+         {"always": "under_replicated == 2", "after": "new", "until": "in_sync has n3"})])
+
+
+def test_errors_and_deposed_leaders(tmp_path):
+    script = [{"id": "gc", "at": "500ms", "do": "pause", "target": "n1", "for": "1s"},
+              {"id": "cut", "at": "2500ms", "do": "partition", "for": "1s",
+               "topology": [["n1"], ["n2"], ["n3"]]}]
+    check_pairs(lambda *that: scenario(tmp_path, *that, script=script), [
+        ("produce_error(NOT_LEADER_OR_FOLLOWER) >= 1", "produce_error(MESSAGE_TOO_LARGE) >= 1"),
+        ({"always": "self_leaders(orders/1) <= 1"}, {"always": "self_leaders(orders/0) <= 1"}),
+        ({"at_end": "in_sync_shrinks == 0", "until": "500ms"}, "in_sync_shrinks(orders) == 0")])
+
+
+def test_a_restart_ends_a_crash_without_a_duration(tmp_path):
+    script = [{"id": "kill", "at": "1s", "do": "crash", "target": "n1"},
+              {"id": "back", "at": "2s", "do": "restart", "target": "n1"}]
+    check_pairs(lambda *that: scenario(tmp_path, *that, script=script), [
+        ({"always": "up == 2", "after": "kill", "until": "end(kill)"},
+         {"at_end": "acked == 0", "after": "end(kill)"})])
 
 
 def test_windows_begin_with_all_of_their_first_instant(tmp_path):

@@ -118,11 +118,12 @@ PUBLIC = {
 # The simulated disk shares its reserve of space with the real one, which needs only the contract.
 # The oracle fills in parts of the result of a run, which are plain data too.
 # The public header of the temporary file also declares the function that takes it.
-# The arguments of a fault are keys of a scenario.
+# The arguments of a fault are keys of a scenario, and conditions name Kafka's error codes.
 ALLOWED_FILES = {("faults", "scenarios/src/format/keys.h"),
                  ("sim/process", "sim/run/run.h"),
                  ("sim/oracle", "sim/world.h"),
                  ("scenarios/src/format", "broker_core/broker/topics.h"),
+                 ("scenarios/src/format", "broker_core/protocol/error_code.h"),
                  ("sim/devices", "broker_core/server/space_reserve.h")}
 
 

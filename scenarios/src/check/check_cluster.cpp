@@ -131,6 +131,18 @@ void check_workload(Meaning& m) {
         if (step.via) {
             check_contact(m, *step.via, at + "/via");
         }
+        if (const auto& topics = m.scenario.cluster.topics;
+            !step.to.empty() && m.good({"/cluster"}) &&
+            !std::ranges::contains(topics, step.to, &TopicSpec::name)) {
+            auto const partition =
+                parse_partition(step.to.contains('/') ? step.to : step.to + "/0", topics);
+            if (!partition || step.to.starts_with(offsets_topic_name)) {
+                m.error(at + "/to", "SCN203",
+                        partition ? "producers do not write to the offsets topic"
+                                  : partition.error().message,
+                        fmt::format("write a topic or a partition, such as {}/0", topics[0].name));
+            }
+        }
         Trigger trigger = step.when.value_or(Trigger{});
         trigger.at = step.at.value_or(Duration{});
         check_trigger(m, trigger, step.drawn, at);

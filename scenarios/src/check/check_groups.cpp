@@ -135,7 +135,7 @@ void check_group_name(Meaning& m, std::string_view what, const std::string& grou
 }
 
 void check_group_event(Meaning& m, std::string_view event, const std::string& at) {
-    if (has_word("member_joining member_assigned offsets_committed", event)) {
+    if (has_word("member_joining member_assigned offsets_committed commit_error", event)) {
         need_members(m, fmt::format("the event {}", event), at);
     }
 }

@@ -117,7 +117,7 @@ std::string explain_keys(const std::string& path) {
 }
 
 std::string explain_measure(const MeasureRow& row) {
-    constexpr std::array subjects = {"", "[(TOPIC/N)]", "[(GROUP)]", "[(nN)]"};
+    constexpr std::array subjects = {"", "[(TOPIC/N)]", "[(MESSAGES)]", "[(GROUP)]", "[(nN)]"};
     constexpr std::array units = {"a number", "a time",       "a size",
                                   "a rate",   "a percentage", "brokers, or their number"};
     constexpr std::array kinds = {"at any moment", "since the start of the window", "only at_end"};
@@ -248,7 +248,8 @@ std::string explain_list(std::string_view word) {
     } else if (word == "measurements" || word == "that" || word == "expect.that") {
         text =
             "for conditions such as \"lag(billing) <= 100\"; any probe or event can be counted, "
-            "too\n";
+            "too. MESSAGES: TOPIC, TOPIC/N, step(ID) or client(p1); each: for each partition or "
+            "broker\n";
         for (const MeasureRow& row : measure_table()) {
             text += "    " + explain_measure(row);
         }

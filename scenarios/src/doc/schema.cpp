@@ -122,7 +122,8 @@ std::string condition_schema() {
                                    ".+"};
     constexpr std::array examples = {"<= 10", "<= 200ms", "<= 64MiB", ">= 100/s", "<= 1%", "== n1"};
     auto const form = [](std::string_view names, std::string_view value) {
-        return fmt::format(R"(({})(\([^)]+\))? *(<=|>=|==|!=|<|>|in |has ) *{})", names, value);
+        return fmt::format(R"(({})(\(.+\))? *(<=|>=|==|!=|<|>|in |has ) *({}|{}))", names, value,
+                           "([0-9.]+ ?% of )?[a-z].*");
     };
     std::vector<std::string> forms = {
         form(fmt::format("{}|{}|[a-z0-9-]+\\.[a-z0-9_]+", fmt::join(world_events(), "|"),
@@ -314,6 +315,9 @@ std::string drawn_value(const KeyRow& row) {
                 one_key_object("mean", value, fmt::format(R"("max": {}, )", value));
             forms.push_back(one_key_object("exponential", body));
         }
+    }
+    if (row.is_per_client) {
+        forms.push_back(one_key_object("in_turn", list_of(value)));
     }
     forms.push_back(one_key_object(
         "choice", list_of(value),

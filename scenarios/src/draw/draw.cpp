@@ -530,7 +530,9 @@ std::int64_t Draws::value(std::string_view object, const KeyRow& row,
     }
     std::string const pointer = fmt::format("{}/{}", object, row.key);
     broker::Random random = stream(pointer, entity);
-    std::int64_t const drawn = distribution.draw(random);
+    const std::vector<std::int64_t>& values = distribution.values();
+    std::int64_t const drawn =
+        distribution.is_in_turn() ? values[entity % values.size()] : distribution.draw(random);
     remember(entity == 0 ? pointer : fmt::format("{}[{}]", pointer, entity),
              write_scalar(row, drawn));
     return drawn;
@@ -583,7 +585,7 @@ void add_survey(RunConfig& config) {
         bool const is_count_of_brokers =
             row.measure == Measure::in_sync || row.measure == Measure::up;
         if ((row.unit == MeasureUnit::brokers && !is_count_of_brokers) ||
-            (row.of == MeasureRow::Of::group && row.measure != Measure::lag &&
+            (row.of == MeasureRow::Of::group && row.measure > Measure::skipped &&
              config.groups.empty())) {
             continue;
         }

@@ -128,7 +128,7 @@ constexpr Key<ClusterSpec> cluster_rows[] = {
         "the brokers and clients of each zone, by its name; replicas are spread over the zones")
         .read_by(read_zones).written_by(write_zones),
     key<&ClusterSpec::zone_count>("zone_count", integer,
-        "instead of zones: divides brokers and clients evenly among so many zones a, b, c")
+        "number of zones (a, b, c) among which brokers and clients are divided; excludes zones")
         .range(0, 9).or_else("0").omitted(Omit::if_default),
     objects<&ClusterSpec::topics, topic_keys, as_list>("topics", "topics and their partitions"),
     group<ClusterSpec, network_keys>("network", "latencies and queues"),

@@ -1,5 +1,5 @@
-// Conditions: a measurement or a piece of state, compared with a value, as in "lag(billing) <=
-// 100".
+// Conditions compare a measurement or a piece of state with a value, with another measurement, or
+// with its own past: "lag(billing) <= 100", "received == acked", "throughput >= 80% of before".
 //
 // An expectation says when a condition must hold, and a trigger waits until one does.
 #pragma once
@@ -8,6 +8,7 @@
 
 #include <cstdint>
 #include <expected>
+#include <memory>
 #include <optional>
 #include <span>
 #include <string>
@@ -22,6 +23,7 @@ struct ValueError;
 enum class Measure : std::uint8_t {
     // From the sends and reads in the history.
     latency,
+    queue_time,
     delivery_time,
     ack_gap,
     throughput,
@@ -33,7 +35,14 @@ enum class Measure : std::uint8_t {
     duplicates,
     // From the operations of consumers in the history.
     lag,
+    lag_time,
+    received,
+    skipped,
     redelivered,
+    resets,
+    commit_lag,
+    commit_rewinds,
+    revoked,
     rebalances,
     unowned,
     members,
@@ -44,11 +53,19 @@ enum class Measure : std::uint8_t {
     leaderships,
     up,
     // From inside the nodes.
+    self_leaders,
     in_sync,
+    in_sync_shrinks,
     under_replicated,
     learners,
     replica_lag,
     disk_use,
+    disk_written,
+    disk_busy,
+    bytes_from_clients,
+    bytes_to_clients,
+    bytes_from_peers,
+    bytes_to_peers,
     event,  // how often a probe or an event of the simulation has happened
     own,    // a value of a user's system
 };
@@ -68,8 +85,8 @@ struct MeasureRow {
         total,    // grows from the start of its window
         summary,  // is known only at the end of the run
     };
-    /// What may stand in brackets behind the name.
-    enum class Of : std::uint8_t { nothing, partition, group, broker, partition_or_broker };
+    /// The subject in brackets behind the name. messages: a partition, a step or a producer.
+    enum class Of : std::uint8_t { nothing, partition, messages, group, broker, any };
 
     std::string_view name;
     Measure measure;
@@ -88,20 +105,43 @@ struct Condition {
     std::string text;  // as written
     const MeasureRow* row = nullptr;
     std::string name;
-    std::string subject;                     // what stands in brackets; may be empty
-    std::optional<std::uint32_t> partition;  // if the subject is one
-    std::optional<Target> broker;            // if the subject is one; for events any target
-    bool is_of_topic = false;
+    // The parts of the subject, which stands in brackets. Each may be missing.
+    std::string logs;                        // a topic or a partition
+    std::optional<std::uint32_t> partition;  // if `logs` is one
+    std::optional<Target> broker;
+    std::optional<Target> producer;
+    std::string group;
+    std::string step;
+    std::string error_code;
+    bool is_each = false;  // it must hold for each partition, or each broker
+
     Relation relation = Relation::at_most;
     std::int64_t bound = 0;
     /// Instead of `bound`. Without it, a set of brokers counts as its size.
     std::optional<std::vector<Target>> brokers;
+    /// The measurement on the right, if any. `bound` is then its factor, in parts per billion.
+    std::shared_ptr<const Condition> other;
+    bool is_against_before = false;  // `other` is this measurement, before the window
 
     [[nodiscard]] MeasureUnit unit() const {
         return row->unit == MeasureUnit::brokers && !brokers ? MeasureUnit::count : row->unit;
     }
     [[nodiscard]] bool is_upper_bound() const {
         return relation == Relation::at_most || relation == Relation::below;
+    }
+    /// The name with its subject: "lag(billing, orders/0)".
+    [[nodiscard]] std::string full_name() const;
+    /// Whether the measurement on either side is known only at the end of the run.
+    [[nodiscard]] bool is_summary() const {
+        return row->kind == MeasureRow::Kind::summary || (other && other->is_summary());
+    }
+    /// Requires is_summary(). Returns the name of that measurement.
+    [[nodiscard]] const std::string& last_known() const {
+        return row->kind == MeasureRow::Kind::summary ? name : other->name;
+    }
+    /// Whether one side comes from the history, and the other from the cluster.
+    [[nodiscard]] bool is_mixed() const {
+        return other && is_in_history(row->measure) != is_in_history(other->row->measure);
     }
 };
 
@@ -129,9 +169,11 @@ struct Expectation {
     When when = When::at_end;
     Condition condition;
     Cue after = {};  // the window counts from it; without one, from the start of the run phase
+    Cue then = {};   // the window counts from its first moment after `after`
     Duration from;
     std::optional<Duration> until;
-    Cue until_cue = {};  // instead of `until`
+    Cue until_cue = {};                  // instead of `until`
+    std::optional<Duration> every = {};  // cuts the window into slices, each judged by itself
     Probability in_seeds{1'000'000'000};
     bool is_for_whole_run = false;  // for max_ack_gap: the settle phase counts, too
     bool only_measures = false;     // for `scenario preview`

@@ -25,10 +25,10 @@ void read_condition(Reading& in, Expectation& expectation) {
     expectation.when = when;
     expectation.condition =
         condition_at(in, *in.value_of(in.key()), in.pointer(in.key())).value_or(Condition{});
-    const MeasureRow* const row = expectation.condition.row;
-    if (row != nullptr && row->kind == MeasureRow::Kind::summary && when != When::at_end) {
-        in.error(in.key(), "SCN238", fmt::format("{} is known only at the end", row->name),
-                 R"(write "at_end"; "from" and "until" choose the messages that count)");
+    if (const Condition& read = expectation.condition;
+        read.row != nullptr && read.is_summary() && when != When::at_end) {
+        in.error(in.key(), "SCN238", fmt::format("{} is known only at the end", read.last_known()),
+                 R"(write "at_end"; "from", "until" and "every" choose the messages that count)");
     }
 }
 
@@ -59,6 +59,17 @@ std::string write_after(const Writing& out, const Expectation& expectation) {
     return write_field(out, expectation.after.text);
 }
 
+void read_then(Reading& in, Expectation& expectation) {
+    expectation.then = read_cue(in);
+    if (in.has("then") && (!in.has("after") || !is_condition(expectation.then.text))) {
+        in.error("then", "SCN238", R"("then" is a condition that follows the moment in "after")");
+    }
+}
+
+std::string write_then(const Writing& out, const Expectation& expectation) {
+    return write_field(out, expectation.then.text);
+}
+
 void read_until(Reading& in, Expectation& expectation) {
     const JsonValue* const value = in.value_of("until");
     if (value != nullptr && value->is(JsonValue::Kind::string) && value->text >= "A") {
@@ -83,6 +94,9 @@ void read_within(Reading& in, Expectation& expectation) {
 void check_expectation(Reading& in, Expectation& expectation) {
     in.one_of({"at_end", "always", "never", "once"}, false);
     in.one_of({"until", "within"}, true);
+    if (in.has("every") && expectation.when != When::at_end) {
+        in.error("every", "SCN238", "only at_end can be judged for slices");
+    }
     if (in.has("until") && expectation.until && *expectation.until <= expectation.from) {
         in.error("until", "SCN206", "the window ends before it begins",
                  R"("until" counts from the same moment as "from"; "within" is a length)");
@@ -107,6 +121,9 @@ constexpr Key<Expectation> expectation_rows[] = {
         "the moment from which the window counts: the id of a scripted fault, end(ID) of a fault "
         "or step, or a condition; default: the start of the run phase")
         .read_by(read_after).written_by(write_after),
+    key<Expectation>("then", text,
+        "a condition; the window counts from the first moment since after at which it holds")
+        .read_by(read_then).written_by(write_then),
     key<&Expectation::from>("from", duration, "start of the window")
         .range(0, 24 * hour).or_else("0s").omitted(Omit::if_default),
     key<Expectation>("until", duration,
@@ -114,6 +131,9 @@ constexpr Key<Expectation> expectation_rows[] = {
         .range(0, 24 * hour).read_by(read_until).written_by(write_until),
     key<Expectation>("within", duration, "length of the window, instead of until")
         .range(1, 24 * hour).read_by(read_within),
+    key<&Expectation::every>("every", duration,
+        "cuts the window into slices of this length; at_end must hold for each whole one")
+        .range(1'000'000, 24 * hour),
     key<&Expectation::in_seeds>("in_seeds", probability,
         "share of the seeds in which it must hold; below 1, no single seed fails by it")
         .range(1, 1'000'000'000).or_else("1").omitted(Omit::if_default),

@@ -287,7 +287,8 @@ private:
 
 bool is_distribution(const JsonValue& value) {
     return value.find("uniform") != nullptr || value.find("log_uniform") != nullptr ||
-           value.find("exponential") != nullptr || value.find("choice") != nullptr;
+           value.find("exponential") != nullptr || value.find("choice") != nullptr ||
+           value.find("in_turn") != nullptr;
 }
 
 std::optional<JsonValue> load_tree(Findings& findings, const std::string& path,

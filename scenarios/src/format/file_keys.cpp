@@ -175,6 +175,8 @@ constexpr Key<Distribution> distribution_rows[] = {
         "half of the draws"),
     key<Distribution>("exponential", object, "exponential distribution with mean and max"),
     key<Distribution>("choice", list, "one of these values"),
+    key<Distribution>("in_turn", list,
+        "one value for each producer, member or group, in turn; for keys that are drawn per such"),
     key<Distribution>("weights", list, "weights of the values of choice"),
 };
 

@@ -72,7 +72,8 @@ std::string write_field(const Writing& out, const Distribution& field) {
                 values.push_back(one(number));
             }
             return field.weights().empty()
-                       ? fmt::format(R"({{"choice": {}}})", as_list(values))
+                       ? fmt::format(R"({{"{}": {}}})", field.is_in_turn() ? "in_turn" : "choice",
+                                     as_list(values))
                        : fmt::format(R"({{"choice": {}, "weights": [{}]}})", as_list(values),
                                      fmt::join(field.weights(), ", "));
         }

@@ -107,7 +107,9 @@ struct Key : KeyOptions {
     constexpr Key& written_if(Condition function) { written = function; return *this; }
     constexpr Key& written_last() { last = true; return *this; }
     constexpr Key& omitted(Omit when) { omit = when; return *this; }
-    constexpr Key& drawn(Pass when) { pass = when; return *this; }
+    constexpr Key& drawn(Pass when) {
+        pass = when; is_per_client = when == Pass::per_producer; return *this;
+    }
     /// Allows a distribution for a number of a fault or step; each use draws from it.
     constexpr Key& drawn_as(std::string_view at) { path = at; distribution = true; return *this; }
     // clang-format on

@@ -47,7 +47,8 @@ struct KeyRow {
     std::string_view fallback;  // the default, as written in a file; empty: none
     bool distribution = false;  // a distribution is allowed
     bool required = false;
-    std::string_view text;  // the meaning of the key, for the documentation
+    std::string_view text;       // the meaning of the key, for the documentation
+    bool is_per_client = false;  // each producer, member or group has a value of its own
 };
 
 /// Convert between the number of a value and the field that holds it: an integer, a bool, an enum,

@@ -190,6 +190,8 @@ constexpr EventRow event_rows[] = {
     {"response_lost", "a response to a client was lost"},
     {"first_reply_after_restart", "a restarted broker sends its first reply"},
     {"produce_error", "a producer receives an error code for a batch"},
+    {"fetch_error", "a consumer receives an error code for a partition"},
+    {"commit_error", "a member receives an error code for its commit"},
     {"producer_retry", "a producer retries a batch"},
     {"producer_expired", "a producer gives up a batch after its delivery timeout"},
     {"member_joining", "a member begins to join its group; the broker is the coordinator"},

@@ -3,6 +3,9 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <array>
+
 namespace brokersim {
 
 std::optional<Distribution> ObjectReader::read_distribution(const KeyRow& row,
@@ -14,6 +17,21 @@ std::optional<Distribution> ObjectReader::read_distribution(const KeyRow& row,
     }
     std::size_t const before = findings_->diagnostics.size();
     ObjectReader reader{*findings_, &value, at, "distribution"};
+    if (reader.has("in_turn")) {
+        if (!row.is_per_client ||
+            std::ranges::any_of(
+                std::array{"uniform", "log_uniform", "exponential", "choice", "weights"},
+                [&](auto key) { return reader.has(key); })) {
+            findings_->error(
+                value.span, at, "SCN020",
+                row.is_per_client
+                    ? "in_turn stands alone"
+                    : "in_turn needs a key that is drawn per producer, member or group");
+            return std::nullopt;
+        }
+        return read_choice(row, *reader.value_of("in_turn"), nullptr, at)
+            .transform([](const Distribution& all) { return Distribution::in_turn(all.values()); });
+    }
     std::vector<std::string_view> kinds;
     for (std::string_view const kind : {"uniform", "log_uniform", "exponential", "choice"}) {
         if (reader.has(kind)) {

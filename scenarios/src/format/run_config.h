@@ -84,6 +84,7 @@ struct StepConfig {
     std::uint32_t messages = 0;
     Duration interval;
     std::optional<Target> via;
+    std::string to = {};  // a topic or a partition; empty: all
 };
 
 struct NodeStart {

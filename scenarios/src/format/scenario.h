@@ -93,6 +93,7 @@ struct StepSpec {
     Distribution messages = Distribution::fixed(1);
     std::optional<std::int64_t> rate_mhz;  // per 1000 s; none: the rate of the workload
     std::optional<Target> via;             // the broker contacted first
+    std::string to;                        // a topic or a partition; empty: all
     std::vector<DrawnField> drawn;         // fields of the trigger that are distributions
 };
 

@@ -102,9 +102,12 @@ void check_event(Reading& in, const JsonValue& event, const std::string& pointer
     if (event.is(JsonValue::Kind::string) && is_condition(event.text)) {
         if (auto const condition = parse_condition(event.text, *in.topics); !condition) {
             findings.add(event.span, pointer, condition.error());
-        } else if (condition->row->kind == MeasureRow::Kind::summary) {
+        } else if (condition->is_summary()) {
             findings.error(event.span, pointer, "SCN238",
-                           fmt::format("{} is known only at the end", condition->name));
+                           fmt::format("{} is known only at the end", condition->last_known()));
+        } else if (condition->is_against_before) {
+            findings.error(event.span, pointer, "SCN238",
+                           "only an expectation has a window, and so a time before it");
         }
         return;
     }

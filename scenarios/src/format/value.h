@@ -24,6 +24,13 @@ public:
     /// Weights: empty (equal), or one positive integer each.
     static Distribution choice(std::vector<std::int64_t> values,
                                std::vector<std::uint32_t> weights);
+    /// A choice that is not drawn: the clients take its values in turn.
+    static Distribution in_turn(std::vector<std::int64_t> values) {
+        Distribution made = choice(std::move(values), {});
+        made.is_in_turn_ = true;
+        return made;
+    }
+    [[nodiscard]] bool is_in_turn() const { return is_in_turn_; }
     /// Multiplies every value by `factor` >= 1.
     [[nodiscard]] Distribution times(std::int64_t factor) const;
 
@@ -60,6 +67,7 @@ private:
     [[nodiscard]] std::int64_t draw_choice(broker::Random& random) const;
 
     Kind kind_ = Kind::fixed;
+    bool is_in_turn_ = false;
     std::int64_t low_ = 0;   // fixed: the value; exponential: the mean
     std::int64_t high_ = 0;  // upper bound, also of an exponential distribution
     std::vector<std::int64_t> values_;

@@ -47,6 +47,12 @@ constexpr Key<WorkloadSpec> of_group(Key<WorkloadSpec> row) {
     return row.checked_by(need_group).written_if(has_group);
 }
 
+/// The same for a key that is drawn once for each member or group.
+constexpr Key<WorkloadSpec> of_each(Key<WorkloadSpec> row) {
+    row.is_per_client = true;
+    return of_group(row);
+}
+
 void read_step_trigger(Reading& in, StepSpec& step) {
     std::optional<Trigger> trigger = read_trigger(in, Arming::refused);
     if (trigger && trigger->kind == Trigger::Kind::at) {
@@ -67,7 +73,7 @@ constexpr Key<WorkloadSpec> workload_rows[] = {
     key<&WorkloadSpec::consumers, &RunConfig::consumers>("consumers", integer,
         "number of consumers; each reads all partitions, unless `group` makes them members")
         .range(0, 64).or_else("1").drawn(Pass::early),
-    key<&WorkloadSpec::acks, &ProducerConfig::acks>("acks", word, "acks setting of the producers")
+    key<&WorkloadSpec::acks, &ProducerConfig::acks>("acks", word, "acks, drawn per producer")
         .of("0 1 all").or_else("all").drawn(Pass::per_producer),
     key<&WorkloadSpec::idempotent, &ProducerConfig::idempotent>("idempotent", boolean,
         "idempotent producers, with producer ids and sequence numbers; only effective with "
@@ -171,39 +177,39 @@ constexpr Key<WorkloadSpec> workload_rows[] = {
     of_group(key<&WorkloadSpec::groups>("groups", integer,
         "number of groups, named billing, billing-2 and so on; the members are dealt to them in "
         "turn, and a group without a member is dropped").range(1, 8).or_else("1")),
-    of_group(key<&WorkloadSpec::assignor, &GroupConfig::assignor>("assignor", word,
+    of_each(key<&WorkloadSpec::assignor, &GroupConfig::assignor>("assignor", word,
         "how a group deals out partitions, drawn per group. range, round_robin: every member gives "
         "up all of its partitions in a rebalance. cooperative: only those that move")
         .of("range round_robin cooperative").or_else("range")),
-    of_group(key<&WorkloadSpec::member_client, &MemberConfig::client>("member_client", word,
+    of_each(key<&WorkloadSpec::member_client, &MemberConfig::client>("member_client", word,
         "client library that a simulated member imitates; this key and those below are drawn per "
         "member").of("java librdkafka").or_else("java")),
-    of_group(key<&WorkloadSpec::static_member, &MemberConfig::is_static>("static_member", boolean,
+    of_each(key<&WorkloadSpec::static_member, &MemberConfig::is_static>("static_member", boolean,
         "whether a member has a group.instance.id, so that it keeps its partitions over a restart")
         .or_else("false")),
-    of_group(key<&WorkloadSpec::session_timeout, &MemberConfig::session_timeout>(
+    of_each(key<&WorkloadSpec::session_timeout, &MemberConfig::session_timeout>(
         "session_timeout", duration, "time after which the coordinator removes a silent member")
         .range(10 * ms, 30 * minute).or_else("6s")),
-    of_group(key<&WorkloadSpec::heartbeat_every, &MemberConfig::heartbeat_every>(
+    of_each(key<&WorkloadSpec::heartbeat_every, &MemberConfig::heartbeat_every>(
         "heartbeat_every", duration,
         "time between two heartbeats of a member; default: a sixth of its session_timeout")
         .range(ms, 10 * minute)),
-    of_group(key<&WorkloadSpec::max_poll_interval, &MemberConfig::max_poll_interval>(
+    of_each(key<&WorkloadSpec::max_poll_interval, &MemberConfig::max_poll_interval>(
         "max_poll_interval", duration,
         "time without a poll after which a member leaves, and the time that it has to rejoin in a "
         "rebalance; at least its session_timeout").range(10 * ms, hour).or_else("10s")),
-    of_group(key<&WorkloadSpec::commit, &MemberConfig::commit>("commit", word,
+    of_each(key<&WorkloadSpec::commit, &MemberConfig::commit>("commit", word,
         "when a member commits: at intervals (auto), or for each poll, before or after it handles "
         "the records").of("auto before_handling after_handling").or_else("auto")),
-    of_group(key<&WorkloadSpec::commit_every, &MemberConfig::commit_every>("commit_every", duration,
+    of_each(key<&WorkloadSpec::commit_every, &MemberConfig::commit_every>("commit_every", duration,
         "time between two automatic commits").range(ms, hour).or_else("1s")),
-    of_group(key<&WorkloadSpec::offset_reset, &MemberConfig::offset_reset>("offset_reset", word,
+    of_each(key<&WorkloadSpec::offset_reset, &MemberConfig::offset_reset>("offset_reset", word,
         "where a member begins without a valid committed offset, as auto.offset.reset")
         .of("earliest latest").or_else("earliest")),
-    of_group(key<&WorkloadSpec::poll_records, &MemberConfig::poll_records>("poll_records", integer,
+    of_each(key<&WorkloadSpec::poll_records, &MemberConfig::poll_records>("poll_records", integer,
         "maximum records that one poll hands to the application")
         .range(1, 10'000).or_else("500")),
-    of_group(key<&WorkloadSpec::join_after, &MemberConfig::join_after>("join_after", duration,
+    of_each(key<&WorkloadSpec::join_after, &MemberConfig::join_after>("join_after", duration,
         "when a member starts, from the start of the run phase; 0s: in the warm-up")
         .range(0, 24 * hour).or_else("0s")),
     of_group(key<&WorkloadSpec::handling_time, &MemberConfig::handling_time>(
@@ -228,6 +234,8 @@ constexpr Key<StepSpec> step_rows[] = {
         "messages per second or minute; default: the rate of the workload")
         .range(1, 10'000'000'000),
     key<&StepSpec::via, &StepConfig::via>("via", target, "the broker that producers contact first"),
+    key<&StepSpec::to, &StepConfig::to>("to", text,
+        "the topic or the partition that gets the messages; default: all partitions in turn"),
 };
 // clang-format on
 

@@ -211,6 +211,10 @@ void Fetcher::on_records(const RequestTag& tag, const protocol::FetchPartitionRe
         return;
     }
     if (part == nullptr || part->error != KafkaError::none) {
+        if (part != nullptr) {
+            port_.refused("fetch_error",
+                          cluster_.leader(tag.partition).value_or(cluster_.contact()), part->error);
+        }
         state->must_reset = part != nullptr && part->error == KafkaError::offset_out_of_range;
         on_error(tag.partition, part == nullptr ? std::nullopt : std::optional{part->error});
         return;

@@ -143,6 +143,9 @@ void MemberOffsets::on_commit(const PartitionOffsets& offsets, std::int32_t gene
     }
     if (error != KafkaError::none) {
         retry_at_ = context_.now() + context_.link.backoff();
+        if (error) {
+            context_.port.refused("commit_error", context_.link.coordinator().value_or(0), *error);
+        }
         if (error && !context_.link.handle_passing(*error)) {
             commit_until_.reset();
             membership_.on_refusal(*error, generation);
