@@ -415,6 +415,14 @@ void Producer::finish(std::uint32_t partition, std::uint64_t cookie, OpType outc
     }
 }
 
+bool Producer::has_messages_for(const std::function<bool(std::uint32_t)>& counts) const {
+    bool has_any = false;
+    busy_.for_each([&](std::uint32_t partition) {
+        has_any = has_any || (!partitions_[partition].is_idle() && counts(partition));
+    });
+    return has_any;
+}
+
 void Producer::give_up() {
     for (std::uint32_t partition = 0; partition < partitions_.size(); ++partition) {
         give_up(partition);

@@ -47,6 +47,7 @@
 #include "sim/clients/send_history.h"
 
 #include <deque>
+#include <functional>
 #include <optional>
 #include <span>
 #include <vector>
@@ -98,6 +99,8 @@ public:
     void on_deleted(std::uint32_t partition) override;
     /// Whether no message is queued or unanswered.
     [[nodiscard]] bool idle() const { return open_messages_ == 0; }
+    /// Whether it has such a message for a partition that `counts`.
+    [[nodiscard]] bool has_messages_for(const std::function<bool(std::uint32_t)>& counts) const;
     /// Finishes all open batches at the end of the run: as failed if that is certain, else as
     /// unknown.
     void give_up();

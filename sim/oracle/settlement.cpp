@@ -193,7 +193,11 @@ Settlement::Unmet Settlement::leaderless(PartitionId partition) {
 Settlement::Unmet Settlement::unanswered_producer() {
     oracle_.violations().checked(Rule::l4);
     const std::vector<Producer*>& producers = clients_.producers();
-    auto const waiting = std::ranges::find_if_not(producers, &Producer::idle);
+    // In an excused partition, a producer would only wait for its own delivery timeout.
+    auto const waiting = std::ranges::find_if(producers, [this](const Producer* producer) {
+        return producer->has_messages_for(
+            [this](std::uint32_t id) { return !standstill.is_excused(PartitionId{id}); });
+    });
     return waiting == producers.end()
                ? std::nullopt
                : unmet("L4", std::nullopt, "producer p{} still has unanswered messages",
