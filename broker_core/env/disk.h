@@ -151,6 +151,13 @@ public:
     [[nodiscard]] virtual std::uint64_t spare_reserve_bytes() const { return 0; }
     /// Writes `data` at `offset` bytes and extends the file if needed (a gap reads as zeros).
     virtual void write(OpId op, FileHandle file, std::uint64_t offset, ByteSpan data) = 0;
+    /// Submits a write and then a sync of the file as one operation, which saves the node a step.
+    /// An error may be that of either part. A write that is cut short is not synced. Returns false,
+    /// as by default, if the disk does not do so; then nothing is submitted.
+    [[nodiscard]] virtual bool try_write_and_sync(OpId /*op*/, FileHandle /*file*/,
+                                                  std::uint64_t /*offset*/, ByteSpan /*data*/) {
+        return false;
+    }
     /// Sets the size in bytes. New bytes read as zeros until the machine loses power.
     virtual void truncate(OpId op, FileHandle file, std::uint64_t size) = 0;
     /// Truncates an existing file that is not open, and thereby releases space that an allocate()
@@ -186,6 +193,8 @@ public:
     /// disjoint ranges.
     explicit OpIds(std::uint64_t start = 0) : last_{start} {}
 
+    /// The id that draw() will return.
+    [[nodiscard]] OpId peek() const { return OpId{last_.value() + 1}; }
     OpId draw() {
         ++last_;
         return last_;

@@ -19,7 +19,7 @@ void OperationQueue::submit(Operation op) {
 DiskDone OperationQueue::complete(std::size_t place) {
     CHECK(place < pending_.size());
     auto const at = pending_.begin() + static_cast<std::ptrdiff_t>(place);
-    Operation const op = std::move(*at);
+    Operation op = std::move(*at);
     pending_.erase(at);
     pending_bytes_ -= op.data.size();
     if (op.kind == Operation::Kind::read) {
@@ -30,7 +30,11 @@ DiskDone OperationQueue::complete(std::size_t place) {
         bool const gone = content.error().code == ErrorCode::not_found;
         return DiskDone{op.id, gone ? DiskOutcome::not_found : DiskOutcome::io_error};
     }
-    int const error = perform_with_reserve(op);
+    int error = perform_with_reserve(op);
+    if (error == 0 && op.then_syncs) {
+        op.kind = Operation::Kind::sync;
+        error = perform_with_reserve(op);
+    }
     DiskDone const done{op.id, outcome_of(error)};
     if (done.outcome == DiskOutcome::io_error) {
         report(op, error);

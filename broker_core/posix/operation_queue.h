@@ -39,6 +39,7 @@ struct Operation {
     Bytes data{};
     std::string from{};  // create, remove, read: the name
     std::string to{};
+    bool then_syncs = false;  // of a write
 };
 
 class OperationQueue final : public DiskQueue {

@@ -107,6 +107,16 @@ void PosixDisk::write(OpId op, FileHandle file, std::uint64_t offset, ByteSpan d
                    .data = {data.begin(), data.end()}});
 }
 
+bool PosixDisk::try_write_and_sync(OpId op, FileHandle file, std::uint64_t offset, ByteSpan data) {
+    queue_.submit({.id = op,
+                   .kind = Operation::Kind::write,
+                   .file = file,
+                   .offset = offset,
+                   .data = {data.begin(), data.end()},
+                   .then_syncs = true});
+    return true;
+}
+
 void PosixDisk::truncate(OpId op, FileHandle file, std::uint64_t size) {
     queue_.submit({.id = op, .kind = Operation::Kind::truncate, .file = file, .offset = size});
 }

@@ -47,6 +47,8 @@ public:
     void mark_essential(FileHandle file) override { files_.at(file).essential = true; }
     [[nodiscard]] std::uint64_t spare_reserve_bytes() const override;
     void write(OpId op, FileHandle file, std::uint64_t offset, ByteSpan data) override;
+    [[nodiscard]] bool try_write_and_sync(OpId op, FileHandle file, std::uint64_t offset,
+                                          ByteSpan data) override;
     void truncate(OpId op, FileHandle file, std::uint64_t size) override;
     void allocate(OpId op, FileHandle file, std::uint64_t size) override;
     void sync(OpId op, FileHandle file) override;

@@ -63,6 +63,10 @@ public:
     void write(OpId op, FileHandle file, std::uint64_t offset, ByteSpan data) override {
         disk_.write(op, file, offset, data);
     }
+    [[nodiscard]] bool try_write_and_sync(OpId op, FileHandle file, std::uint64_t offset,
+                                          ByteSpan data) override {
+        return disk_.try_write_and_sync(op, file, offset, data);
+    }
     void truncate(OpId op, FileHandle file, std::uint64_t size) override {
         disk_.truncate(op, file, size);
     }

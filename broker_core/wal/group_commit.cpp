@@ -57,7 +57,11 @@ void GroupCommit::discard() {
 
 bool GroupCommit::on_disk_done(Time now, const DiskDone& done) {
     if (auto const sync = std::ranges::find(syncs_, done.op, &Sync::op); sync != syncs_.end()) {
-        on_sync_done(now, sync, done.outcome);
+        if (!groups_.empty() && groups_.front().write == done.op) {
+            on_write_and_sync_done(now, done);
+        } else {
+            on_sync_done(now, sync, done.outcome);
+        }
         return true;
     }
     Group* const group = std::ranges::find(groups_, done.op, &Group::write);
@@ -71,7 +75,7 @@ bool GroupCommit::on_disk_done(Time now, const DiskDone& done) {
 // ---------------------------------------------------------------------------------------------
 // Writes
 
-void GroupCommit::submit_writes() {
+void GroupCommit::submit_writes(Time now, bool is_awaited) {
     if (groups_.back().submitted) {
         return;
     }
@@ -89,12 +93,46 @@ void GroupCommit::submit_writes() {
             group.submitted = true;
             ++writes_in_flight_;
             env_.probes.reached(Probe::wal_write_submitted);
-            write(group, 0);
+            if (is_awaited || !try_write_and_sync(now)) {
+                write(group, 0);
+            }
         }
         if (group.truncates) {
             return;  // nothing after a truncation is written before it is durable
         }
     }
+}
+
+/// A group that is alone shares its sync with no other, so it need not wait for its write first.
+inline bool GroupCommit::try_write_and_sync(Time now) {
+    if (env_.tuning.durability != Durability::fsync || groups_.size() > 1 || !syncs_.empty()) {
+        return false;
+    }
+    Group& group = groups_.front();
+    if (!env_.disk.try_write_and_sync(env_.ops.peek(), segments_.active().file.handle(),
+                                      group.offset, group.bytes)) {
+        return false;
+    }
+    group.write = env_.ops.draw();
+    group.covered = true;
+    syncs_.push_back(Sync{group.write, now, 1});
+    env_.probes.reached(Probe::wal_sync_started);
+    return true;
+}
+
+inline void GroupCommit::on_write_and_sync_done(Time now, const DiskDone& done) {
+    Group& group = groups_.front();
+    if (done.outcome == DiskOutcome::ok && done.missing > 0) {  // the sync has not happened
+        syncs_.clear();
+        group.covered = false;
+        on_write_done(now, group, done);
+        return;
+    }
+    group.write = OpId{};
+    if (done.outcome == DiskOutcome::ok) {
+        mark_written(now, group);
+    }
+    on_sync_done(now, syncs_.begin(), done.outcome);
 }
 
 /// Submits the bytes of the group from this one on.

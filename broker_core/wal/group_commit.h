@@ -4,7 +4,7 @@
 // the hard state has recorded their end, too (hard_state.h). In mode `fsync` every
 // group is synced at once; in `write_cache` after a time or a number of bytes; in `none` only on
 // request and at the end of a segment. A group with a truncation is synced before any later group
-// is written.
+// is written. If the disk can, a group that is alone is written and synced in one operation.
 //
 // A copy-on-write file system may have no space even for a write into allocated space. That write
 // is retried as a whole, since a part of it may have happened. The file system may also find out
@@ -77,7 +77,8 @@ public:
     void discard();
 
     /// These two require that groups() is not empty.
-    void submit_writes();
+    /// is_awaited: a reply leaves once the writes complete, so they must not wait for a sync.
+    void submit_writes(Time now, bool is_awaited);
     void maybe_sync(Time now);
     /// Returns whether the operation is the write or the sync of a group.
     bool on_disk_done(Time now, const DiskDone& done);
@@ -106,6 +107,8 @@ private:
         std::uint64_t hard_state_number = 0;  // of the slot that records its end
     };
 
+    bool try_write_and_sync(Time now);
+    void on_write_and_sync_done(Time now, const DiskDone& done);
     void write(Group& group, std::uint64_t from);
     void on_write_done(Time now, Group& group, const DiskDone& done);
     void mark_written(Time now, Group& group);

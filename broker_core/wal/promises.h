@@ -18,6 +18,8 @@ public:
     void add(const Requirement& requirement, Sealed<Reply>&& reply);
     /// Releases the replies whose requirements are met, in the order of add().
     void release_met();
+    /// Whether a reply may wait only for the write of an entry, and not for its sync.
+    [[nodiscard]] bool awaits_write() const { return awaited_write_ > progress_.written(); }
     /// Drops the promises on entries after `kept`. Output::dropped names their produce parts.
     void drop_after(LogIndex kept);
     /// Drops the messages to peers that a new term makes obsolete.
@@ -38,6 +40,7 @@ private:
     const HardStateFile& hard_state_;
     Outbox& outbox_;
     Fifo<Pending> pending_;
+    LogIndex awaited_write_;  // by the last such reply
 };
 
 }  // namespace broker::wal

@@ -30,7 +30,8 @@ DiskTimer::Op timing_of(DiskOperation::Kind kind) {
 
 }  // namespace
 
-[[gnu::flatten]] DiskOperation& DiskOperations::submit(OpId id, DiskOperation::Kind kind) {
+[[gnu::flatten]] DiskOperation& DiskOperations::submit(OpId id, DiskOperation::Kind kind,
+                                                       bool then_syncs) {
     std::uint32_t slot = 0;
     if (free_slots_.empty()) {
         slot = static_cast<std::uint32_t>(slots_.size());
@@ -52,9 +53,10 @@ DiskTimer::Op timing_of(DiskOperation::Kind kind) {
     op.from.clear();
     op.to.clear();
     op.in_flight = true;
+    op.then_syncs = then_syncs;
     writes_in_flight_ += op.is_write() ? 1U : 0U;
-    syncs_in_flight_ += op.is_sync() ? 1U : 0U;
-    timer_.schedule(timing_of(kind), slot);
+    syncs_in_flight_ += op.is_sync() || op.then_syncs ? 1U : 0U;
+    timer_.schedule(then_syncs ? DiskTimer::Op::write_and_sync : timing_of(kind), slot);
     return op;
 }
 
@@ -63,7 +65,7 @@ DiskOperation& DiskOperations::release(std::uint32_t slot) {
     CHECK(op.in_flight);
     op.in_flight = false;
     writes_in_flight_ -= op.is_write() ? 1U : 0U;
-    syncs_in_flight_ -= op.is_sync() ? 1U : 0U;
+    syncs_in_flight_ -= op.is_sync() || op.then_syncs ? 1U : 0U;
     free_slots_.push_back(slot);
     return op;
 }

@@ -20,7 +20,7 @@ public:
     DiskTimer(const DiskTimer&) = delete;
     DiskTimer& operator=(const DiskTimer&) = delete;
     virtual ~DiskTimer() = default;
-    enum class Op : std::uint8_t { write, sync, name, read };
+    enum class Op : std::uint8_t { write, sync, name, read, write_and_sync };
     /// Arranges that complete(slot) is called later.
     virtual void schedule(Op op, std::uint32_t slot) = 0;
 };
@@ -49,6 +49,7 @@ struct DiskOperation {
     std::string from;  // create, remove, read: the name
     std::string to;
     bool in_flight = false;
+    bool then_syncs = false;  // of a write
 
     [[nodiscard]] bool is_write() const { return kind == Kind::write; }
     [[nodiscard]] bool is_sync() const { return kind == Kind::sync || kind == Kind::sync_dir; }
@@ -59,7 +60,7 @@ public:
     explicit DiskOperations(DiskTimer& timer) : timer_{timer} {}
 
     /// Adds an operation and schedules its completion. The caller fills in the fields of its kind.
-    DiskOperation& submit(OpId id, DiskOperation::Kind kind);
+    DiskOperation& submit(OpId id, DiskOperation::Kind kind, bool then_syncs = false);
     [[nodiscard]] const DiskOperation& at(std::uint32_t slot) const { return slots_[slot]; }
     /// All slots, also those whose operation is no longer in flight.
     [[nodiscard]] const std::vector<DiskOperation>& slots() const { return slots_; }

@@ -22,6 +22,7 @@ struct DiskSpec {
     std::uint64_t sector = 512;  // the unit, in bytes, that a power loss keeps or loses
     std::uint32_t open_files = open_files_for(0);  // limit per process
     std::uint64_t reserve = 0;  // bytes beyond the capacity that the reserve file may take
+    bool joins_syncs = false;   // whether it serves Disk::try_write_and_sync()
 };
 
 inline constexpr std::uint64_t smallest_sector = 512;  // bytes

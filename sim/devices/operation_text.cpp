@@ -25,7 +25,8 @@ std::string operation_text(const VirtualDisk& disk, const DiskOperation& op) {
         case Kind::create:
             return "create " + op.from;
         case Kind::write:
-            return fmt::format("write {}, {} bytes at {}", name, op.data.size(), op.offset);
+            return fmt::format("write {}{}, {} bytes at {}", op.then_syncs ? "and sync " : "", name,
+                               op.data.size(), op.offset);
         case Kind::sync:
             return "sync " + name;
         case Kind::truncate:

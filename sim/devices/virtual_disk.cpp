@@ -135,7 +135,19 @@ std::uint64_t VirtualDisk::spare_reserve_bytes() const {
 }
 
 void VirtualDisk::write(OpId op, FileHandle file, std::uint64_t offset, ByteSpan data) {
-    DiskOperation& entry = operations_.submit(op, Kind::write);
+    fill(operations_.submit(op, Kind::write), file, offset, data);
+}
+
+bool VirtualDisk::try_write_and_sync(OpId op, FileHandle file, std::uint64_t offset,
+                                     ByteSpan data) {
+    if (spec_.joins_syncs) {
+        fill(operations_.submit(op, Kind::write, true), file, offset, data);
+    }
+    return spec_.joins_syncs;
+}
+
+inline void VirtualDisk::fill(DiskOperation& entry, FileHandle file, std::uint64_t offset,
+                              ByteSpan data) {
     entry.inode = inode_of(file);
     entry.offset = offset;
     entry.data = files_.contents().buffer_with(data);
@@ -175,6 +187,16 @@ void VirtualDisk::sync_dir(OpId op) {
 
 DiskDone VirtualDisk::complete(std::uint32_t slot) {
     DiskOperation& op = operations_.complete(slot);
+    DiskDone done = perform(op);
+    if (op.then_syncs && done.outcome == DiskOutcome::ok && done.missing == 0) {
+        op.kind = Kind::sync;
+        op.covers = files_.contents().last_sequence();
+        done.outcome = perform(op).outcome;
+    }
+    return done;
+}
+
+DiskDone VirtualDisk::perform(DiskOperation& op) {
     std::uint64_t const end = op.offset + op.data.size();
     DiskDone done = runner_.complete(op);
     DiskAnswers& answers = faults_.answers;

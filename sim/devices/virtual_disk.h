@@ -56,6 +56,8 @@ public:
     void mark_essential(FileHandle file) override;
     [[nodiscard]] std::uint64_t spare_reserve_bytes() const override;
     void write(OpId op, FileHandle file, std::uint64_t offset, ByteSpan data) override;
+    [[nodiscard]] bool try_write_and_sync(OpId op, FileHandle file, std::uint64_t offset,
+                                          ByteSpan data) override;
     void sync(OpId op, FileHandle file) override;
     void truncate(OpId op, FileHandle file, std::uint64_t size) override;
     void allocate(OpId op, FileHandle file, std::uint64_t size) override;
@@ -85,6 +87,9 @@ public:
     [[nodiscard]] const DiskFaults& faults() const { return faults_; }
 
 private:
+    void fill(DiskOperation& entry, FileHandle file, std::uint64_t offset, ByteSpan data);
+    broker::DiskDone perform(DiskOperation& op);
+
     DiskSpec spec_;
     DiskFaults faults_;
     broker::Random random_;  // draws the effects of crashes and failed operations

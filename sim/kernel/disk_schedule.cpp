@@ -12,7 +12,10 @@
 namespace brokersim {
 
 void DiskSchedule::schedule(Op op, std::uint32_t slot) {
-    HeldOperation const operation{slot, draw_duration(op)};
+    HeldOperation operation{slot, draw_duration(op)};
+    if (op == Op::write_and_sync) {
+        operation.takes += draw_duration(Op::sync);
+    }
     if (start_) {
         start_->pending.push_back(operation);
     } else {

@@ -63,6 +63,9 @@ Scenario with_script(const Scenario& scenario, const std::vector<Element>& plan,
     }
     RunConfig const drawn = draw_run(scenario, seed);
     scripted.cluster.brokers = Distribution::fixed(drawn.brokers);
+    if (scenario.system == nullptr) {  // the default depends on the script
+        scripted.cluster.disk_joins_syncs = Distribution::fixed(drawn.disk_joins_syncs);
+    }
     if (scenario.cluster.zones.empty()) {
         scripted.cluster.zone_count = Distribution::fixed(std::ssize(drawn.zones));
         scripted.cluster.zone_latency = Distribution::fixed(drawn.zone_latency.nanoseconds());

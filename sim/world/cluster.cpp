@@ -59,7 +59,7 @@ Cluster::Cluster(const Setting& setting, bool checks_invariants)
         add(host, oracle_.truth(),
             DiskSpec{traits_of(config.disks[i].profile), config.disks[i].capacity,
                      config.disks[i].sector, open_files_for(oracle_.topics.partitions().size()),
-                     config.disks[i].reserve});
+                     config.disks[i].reserve, config.disk_joins_syncs});
         host.disk_uuid = oracle_.topics.formed_with(broker::BrokerId{i + 1}).disk;
         oracle_.truth().identify(host.number, host.disk_uuid);
         host.network.disk = host.disk.get();

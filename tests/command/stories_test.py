@@ -103,15 +103,15 @@ def test_causes(tmp_path):
 
 @pytest.mark.targets("mutants")
 def test_place_of_the_failure(tmp_path):
-    def explain(bug):
-        return run("explain", bug, "--seed", OTHER_PLANTED_SEED).stdout
+    def explain(bug, seed=OTHER_PLANTED_SEED):
+        return run("explain", bug, "--seed", seed).stdout
 
     told = run("explain", *overtaking(tmp_path)).stdout
     last = re.search(r'as far as "received" on n\d at event (\d+)', told)[1]
     assert re.search(rf" {last} .*VIOLATED", told), "an inferred ack: at the last request"
     told = explain("read-back-unchecked")
     assert re.search(r"(?s)bit_rot.*VIOLATED", told), "a sound ack: behind the fault"
-    told = explain("later-sequence-overtakes")
+    told = explain("later-sequence-overtakes", 1)  # a run that loses the skipped message
     skipped = re.search(r"expected was (\d+)", told)[1]
     assert re.search(r"\(id \d+/(\d+)\)", told)[1] == skipped, "the skipped message comes first"
 

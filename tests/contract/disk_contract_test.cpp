@@ -52,6 +52,21 @@ TEMPLATE_TEST_CASE("contract: completions carry the id of their operation", "[co
     CHECK(bench.rig.pending() == 0);
 }
 
+TEMPLATE_TEST_CASE("contract: a write with its sync is one operation", "[contract]", VirtualRig,
+                   PosixRig) {
+    Bench<TestType> bench;
+    FileHandle const file = bench.create("a.log");
+
+    REQUIRE(
+        bench.rig.disk().try_write_and_sync(broker::OpId{71}, file, 0, broker::as_bytes("one")));
+
+    CHECK(bench.rig.pending() == 1);
+    DiskDone const done = bench.rig.complete();
+    CHECK(done.op == broker::OpId{71});
+    CHECK(done.outcome == DiskOutcome::ok);
+    CHECK(bench.read("a.log") == "one");
+}
+
 TEMPLATE_TEST_CASE("contract: a submitted read returns the content at its completion, or an error",
                    "[contract]", VirtualRig, PosixRig) {
     Bench<TestType> bench;

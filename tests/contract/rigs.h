@@ -48,7 +48,7 @@ public:
     void die() { manual_.crash_process(); }
 
 private:
-    ManualDisk manual_{1};
+    ManualDisk manual_{1, DiskSpec{.traits = {}, .joins_syncs = true}};
 };
 
 /// Real files.

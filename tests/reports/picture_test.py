@@ -264,7 +264,11 @@ class TestCluster:
     """Runs of several brokers, without a planted bug."""
 
     def test_each_copy_of_a_message_is_written_and_then_synced(self, tmp_path):
-        page = report(tmp_path, "sound", "base-three-brokers", "--seed", "1")
+        scenario = tmp_path / "two-steps.json"
+        scenario.write_text(json.dumps({
+            "format": 1, "name": "two-steps", "why": "A test.", "extends": "base-three-brokers",
+            "cluster": {"disk": {"joins_syncs": False}}}))
+        page = report(tmp_path, "sound", scenario, "--seed", "1")
         seen = see(page, SHAPES + "return [shapes('written'), shapes('synced')];", "#message=1/100")
         assert seen == [3, 3]
 
@@ -415,6 +419,7 @@ class TestLongRun:
         scenario.write_text(json.dumps({
             "format": 1, "name": "long-run", "why": "A test.",
             "extends": os.path.relpath(base, scenario.parent.resolve()),
+            "cluster": {"disk": {"joins_syncs": False}},
             "workload": {"messages": 8300, "rate": "1000/s"}}))
         page = report(tmp_path, "long", scenario, "--seed", "1")
         assert page.stat().st_size < 5_000_000
@@ -493,15 +498,18 @@ class TestAgainstReplay:
                 one["path"] for one in changes["changes"] if "orders/1" not in one["path"]}
 
     def test_bars_begin_and_end_at_their_events_whatever_the_filter(self):
-        log = replay(*self.RUN, "--log", "full", "--window", "1..20000")
-        fault, ends = re.search(r" s +fault (\S+) .* begins", log)[1], []
+        log = replay(*self.RUN, "--log", "full", "--window", "1..8000")
+        # The longest fault, since a short bar is widened to stay visible.
+        spans = re.findall(r"(?s)([\d.]+) s +fault (\S+) [^\n]* begins(?=.*?([\d.]+) s +fault \2 "
+                           r"[^\n]* ends)", log)
+        fault, ends = max(spans, key=lambda one: float(one[2]) - float(one[0]))[1], []
         for words in (f"fault {fault} .* begins", f"fault {fault} .* ends",
-                      "n3/1 orders/0 leader term 2", "n3/1 orders/0 deposed"):
+                      "n1/1 orders/0 leader term 2", "n1/1 orders/0 deposed"):
             ends.append(int(re.search(rf"^ *(\d+) .* s +{words}", log, re.M)[1]))
         for broker in (0, 2):
             seen = self.see(f"""
                 const cursor = (event) => {{
-                    location.hash = `#event=${{event}}&broker={broker}&from=1&to=20000`;
+                    location.hash = `#event=${{event}}&broker={broker}&from=1&to=8000`;
                     window.dispatchEvent(new HashChangeEvent("hashchange"));
                     const box = document.querySelector(".cursor").getBBox();
                     return [text(".now strong"), box.x + box.width / 2];
@@ -511,7 +519,7 @@ class TestAgainstReplay:
                     return [box.x, box.x + box.width];
                 }};
                 return [{ends}.map(cursor), [...span("[data-fault='{fault}']"),
-                    ...span(".leads.term2[data-node='3']")]];
+                    ...span(".leads.term2[data-node='1']")]];
             """)
             for event, (now, cursor), edge in zip(ends, *seen):
                 assert now.startswith(f"event {event},") and abs(cursor - edge) < 1

@@ -560,6 +560,7 @@ RunConfig draw_run(const Scenario& scenario, std::uint64_t seed) {
     } else {
         draw_settings(draws, scenario.tuning, run);
     }
+    run.disk_joins_syncs = scenario.faults.script.empty();
     draw_disks(draws, scenario.cluster, run);
     draw_clients(draws, scenario.workload, run);
     draw_zones(draws, scenario.cluster, run);

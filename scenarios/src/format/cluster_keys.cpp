@@ -190,6 +190,9 @@ constexpr Key<ClusterSpec> disk_rows[] = {
     key<&ClusterSpec::disk_read, &RunConfig::disk_read>("read", duration,
         "time of a read, also during recovery; default: as a write, and no time during recovery")
         .range(0, minute),
+    key<&ClusterSpec::disk_joins_syncs, &RunConfig::disk_joins_syncs>("joins_syncs", boolean,
+        "whether our broker may submit a write and its sync as one operation, as brokerd does; "
+        "default: true, unless a fault is scripted, which may aim between the two"),
     key<&ClusterSpec::disk_sector>("sector", word,
         "unit that a power loss keeps or drops as a whole")
         .of("512B 4KiB").or_else("512B"),

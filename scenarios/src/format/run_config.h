@@ -131,6 +131,7 @@ struct RunConfig {
     Distribution disk_sync;
     /// Read latency. If absent, a read takes as long as a write, and no time during recovery.
     std::optional<Distribution> disk_read;
+    bool disk_joins_syncs = false;
     std::vector<DiskOfBroker> disks;  // index: broker number - 1
     Distribution payload;
 

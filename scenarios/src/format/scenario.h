@@ -67,6 +67,7 @@ struct ClusterSpec {
     Distribution disk_sync = Distribution::exponential(2'000'000, 200'000'000);
     /// If absent, a read takes as long as a write, and no time during recovery.
     std::optional<Distribution> disk_read;
+    std::optional<Distribution> disk_joins_syncs;
     Distribution disk_sector = Distribution::fixed(0);    // 0: 512 bytes, 1: 4 KiB
     Distribution disk_profile = Distribution::fixed(0);   // a DiskProfile
     Distribution disk_capacity = Distribution::fixed(0);  // bytes; 0: from the profile
