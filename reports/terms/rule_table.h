@@ -248,7 +248,7 @@ RULE(r25, "R25", safety, "recovery_sound", "",
 // learn of the order's term stop campaigning, but only until they have the order's log entry.
 RULE(r26, "R26", safety, "election_safety", "Raft thesis 3.10, 4.2.2, 6.2, 9.6",
      "Leadership is won, kept and handed over legitimately.",
-     VoteRules, RoleRules, Beliefs, QuorumContact, PreVotes, Handovers, Successors)
+     VoteRules, RoleRules, Beliefs, QuorumContact, PreVotes, Handovers, Successors, CalmTransfers)
 
 // Operators. Checked in drills, on a copy of the cluster: sim/drills/drill.h.
 
