@@ -48,6 +48,28 @@ TEST_CASE("library: names are unique and files have fewer than 80 lines", "[scen
     }
 }
 
+TEST_CASE("library: the focus swarm draws every key that the quick swarm draws", "[scenarios]") {
+    auto const drawn_keys = [](std::string_view name) {
+        std::vector<std::string> const paths = library();
+        auto const path = std::ranges::find_if(
+            paths, [&](const std::string& one) { return one.ends_with(name); });
+        Scenario const scenario = *parse_scenario(*path).scenario;
+        std::set<std::string> keys;
+        for (std::uint64_t seed = 0; seed < 200; ++seed) {
+            for (const std::string& line : draw_run(scenario, seed).drawn_values) {
+                keys.insert(line.substr(0, line.find_first_of(" [")));
+            }
+        }
+        return keys;
+    };
+    std::set<std::string> lost = drawn_keys("/quick-swarm.json");
+    for (const std::string& key : drawn_keys("/focus-swarm.json")) {
+        lost.erase(key);
+    }
+    // It draws a number of kinds and spreads its messages instead.
+    CHECK(lost == std::set<std::string>{"/faults/swarm/mode", "/workload/rate"});
+}
+
 TEST_CASE("library: every row and trap is covered", "[scenarios]") {
     std::set<std::string> covered;
     for (const std::string& path : library()) {
