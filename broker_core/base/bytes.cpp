@@ -12,7 +12,9 @@ bool has_room(const Bytes& target, std::size_t count) {
 }
 
 [[gnu::noinline]] void grow_and_append(Bytes& target, ByteSpan source) {
-    target.insert(target.end(), source.begin(), source.end());
+    // insert() would move the bytes one by one.
+    target.reserve(target.size() + std::max(target.size(), source.size()));
+    append(target, source);
 }
 
 [[gnu::noinline]] void grow_and_append_zeros(Bytes& target, std::size_t count) {
