@@ -1,5 +1,6 @@
 brokersim_library(brokersim_clients brokersim::clients
     SOURCES admin_calls.cpp admin_client.cpp answer_parts.cpp batch_compression.cpp
+            batch_writer.cpp
             client.cpp client_roster.cpp kafka_clients.cpp kafka_system.cpp member_set.cpp
             metadata_cache.cpp error_meaning.cpp setting.cpp
             fetched_records.cpp payload.cpp prober.cpp producer.cpp

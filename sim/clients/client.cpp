@@ -47,7 +47,8 @@ Client::Client(const ClientConfig& config, const broker::Topics& topics, ClientP
       topics_{topics},
       port_{port},
       cluster_{topics, config.first_contact},
-      random_{config.seed, "client", config.id} {
+      random_{config.seed, "client", config.id},
+      sloppy_random_{config.seed, "client.sloppy", config.id} {
     links_.resize(topics.brokers());
 }
 
@@ -128,6 +129,9 @@ std::int32_t Client::list_offsets(std::uint32_t broker, std::uint32_t partition,
     tag.timestamp_ms = timestamp_ms;
     const broker::PartitionInfo& info = topics_.partition(broker::PartitionId{partition});
     protocol::ListOffsetsRequest request;
+    if (is_sloppy()) {
+        request.isolation_level = protocol::IsolationLevel::read_committed;
+    }
     request.topics.push_back({topics_.topics()[info.topic].name, {{info.index, timestamp_ms}}});
     send(broker, tag, timeout, frame_of(tag, request));
     return tag.correlation_id;

@@ -107,6 +107,7 @@ struct ClientConfig {
     Duration request_timeout{1'000'000'000};
     Duration retry_backoff{100'000'000};
     ClientVersions versions;
+    bool is_sloppy = false;  // it draws what the protocol leaves open
 };
 
 /// The longest wait before a retry. Waits double with each failure at one leader, as in Kafka's
@@ -196,12 +197,14 @@ protected:
         return tag;
     }
     template <class Message>
-    static Bytes frame_of(const RequestTag& tag, const Message& request) {
+    Bytes frame_of(const RequestTag& tag, const Message& request) {
         Bytes frame;
-        broker::protocol::append_request(frame, {tag.version, tag.correlation_id, std::nullopt},
+        broker::protocol::append_request(frame, {tag.version, tag.correlation_id, draw_client_id()},
                                          request);
         return frame;
     }
+    /// Whether to do one legal but unusual thing now.
+    bool is_sloppy() { return config_.is_sloppy && sloppy_random_.below(3) == 0; }
     /// Sends a ListOffsets request, and returns its correlation id. It names one partition, so its
     /// response concerns one leader. timestamp_ms: a time, or a special timestamp.
     std::int32_t list_offsets(std::uint32_t broker, std::uint32_t partition,
@@ -228,12 +231,17 @@ private:
         broker::Fifo<Request> requests;
     };
 
+    [[nodiscard]] std::optional<std::string_view> draw_client_id() {
+        return !is_sloppy() ? std::nullopt
+                            : std::optional<std::string_view>{is_sloppy() ? "" : "caf\xc3\xa9 {}"};
+    }
     void ask_metadata();
     void break_link(Link& link, bool close);
     [[nodiscard]] Link* link_of(std::uint32_t connection);
     [[nodiscard]] Time next_deadline() const;
     void arm();
 
+    broker::Random sloppy_random_;
     std::vector<Link> links_;  // by broker
     std::int32_t correlation_ = 0;
     bool metadata_asked_ = false;

@@ -82,6 +82,7 @@ ClientConfig next_client(const Setting& setting, std::uint32_t id, Duration requ
     constexpr Duration shortest_retry{100'000};
     client.retry_backoff =
         std::max(backoff, shortest_retry - Duration{setting.config.client_latency.largest()});
+    client.is_sloppy = setting.config.sloppy;
     if (setting.config.mixed_versions) {
         client.versions = draw_versions({client.seed, "client.versions", id});
     }

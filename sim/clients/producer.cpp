@@ -6,6 +6,7 @@
 #include "broker_core/protocol/frame.h"
 #include "broker_core/protocol/init_producer_id.h"
 #include "sim/clients/batch_compression.h"
+#include "sim/clients/batch_writer.h"
 #include "sim/clients/client_clock.h"
 #include "sim/clients/error_meaning.h"
 #include "sim/clients/request_parts.h"
@@ -20,9 +21,6 @@ namespace brokersim {
 
 namespace protocol = broker::protocol;
 namespace partition_ns = broker::partition;
-using broker::Offset;
-using broker::ProducerEpoch;
-using broker::ProducerId;
 using broker::Sequence;
 using protocol::KafkaError;
 using reports::OpType;
@@ -461,10 +459,13 @@ void Producer::assign_sequence(Partition& state, Batch& batch) const {
 }
 
 void Producer::encode_batch(std::uint32_t partition, Batch& batch) {
-    partition_ns::BatchProducer identity;
+    bool const has_append_time = producer_.timestamps == Timestamps::log_append;
+    BatchWriter::Header header{.leader_epoch = is_sloppy() ? 0 : -1,
+                               .has_append_time = has_append_time};
     if (producer_.idempotent) {
-        identity = partition_ns::BatchProducer{ProducerId{batch.pid}, ProducerEpoch{batch.epoch},
-                                               Sequence{batch.base_sequence}};
+        header.producer_id = batch.pid;
+        header.producer_epoch = batch.epoch;
+        header.base_sequence = batch.base_sequence;
     }
     // Reserve once: a record needs at most this many bytes besides its value.
     constexpr std::size_t record_overhead_bytes = 28;
@@ -475,28 +476,35 @@ void Producer::encode_batch(std::uint32_t partition, Batch& batch) {
     batch.records.clear();
     batch.records.reserve(size);
     RecordTimes::Batch times;
-    bool const has_append_time = producer_.timestamps == Timestamps::log_append;
-    partition_ns::RecordBatchBuilder builder{
-        batch.records, identity,
-        has_append_time ? partition_ns::attribute_append_time : std::uint16_t{0}};
+    BatchWriter writer{batch.records, header};
     for (const ProducerMessage& message : batch.messages) {
         value_.clear();
         append_payload(value_, MessageIdentity{run_id_, number_, message.sequence},
                        message.payload_bytes, producer_.payload_content);
-        partition_ns::Record record;
-        record.value = broker::ByteSpan{value_};
-        record.timestamp_ms =
-            shown_ms(producer_.timestamps, std::max(Time{}, batch.formed - message.age));
+        BatchWriter::Record record{
+            .value = value_,
+            .timestamp_ms =
+                shown_ms(producer_.timestamps, std::max(Time{}, batch.formed - message.age)),
+            .has_headers = is_sloppy()};
+        if (is_sloppy()) {
+            record.key = ByteSpan{value_}.first(is_sloppy() ? 0 : 3);
+        }
         if (times_.is_kept()) {
             times.push_back(record.timestamp_ms);
         }
-        builder.add(record);
+        writer.add(record);
     }
-    builder.finish();
+    writer.finish();
     if (producer_.compression != Compression::none) {
         compress_batch(batch.records, static_cast<partition_ns::Codec>(producer_.compression));
     }
-    batch.crc = partition_ns::RecordBatchView{batch.records}.crc();
+    partition_ns::RecordBatchView const whole{batch.records};
+    batch.crc = whole.crc();
+    // The broker must correct the header, as Kafka does, and so restore the checksum. sarama has
+    // sent -1 there.
+    if (!has_append_time && whole.max_timestamp_ms() >= 0 && is_sloppy()) {
+        misstate_max_timestamp(batch.records, is_sloppy() ? whole.base_timestamp_ms() + 1000 : -1);
+    }
     if (times_.is_kept()) {
         if (has_append_time) {  // the batch's timestamp overrides those of its records
             std::int64_t const latest_ms = *std::max_element(times.begin(), times.end());

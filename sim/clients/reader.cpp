@@ -211,7 +211,16 @@ void Reader::ask_records(std::uint32_t partition, std::uint32_t broker) {
         part.fetch_offset = Offset{of.fetch_offset};
         part.current_leader_epoch = of.named_epoch;
         part.max_bytes = habits_.fetch_bytes;
+        if (is_sloppy()) {  // as sarama, which leaves zeros in fields that it does not use
+            part.current_leader_epoch = std::max(of.named_epoch, 0);
+            part.log_start_offset = Offset{0};
+        }
     });
+    if (is_sloppy()) {  // the broker has no transactions, sessions or racks
+        request.isolation_level = protocol::IsolationLevel::read_committed;
+        request.session_epoch = 0;
+        request.rack_id = "rack";
+    }
     Bytes frame = frame_of(tag, request);
     for_each_part(tag, [&](const RequestTag& of, std::size_t) {
         Partition& asked = partitions_[of.partition];

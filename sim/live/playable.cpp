@@ -257,6 +257,7 @@ public:
             {workload.read_via || std::ranges::any_of(workload.steps, has_contact),
              "clients may contact any broker first"},
             {workload.mixed_versions.largest() > 0, "clients use the versions of librdkafka"},
+            {workload.sloppy.largest() > 0, "clients send what librdkafka sends"},
             {workload.lookup_every.largest() > 0, "no client looks up offsets"}};
         for (const auto& [applies, text] : differences) {
             if (applies) {

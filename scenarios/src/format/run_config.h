@@ -146,6 +146,7 @@ struct RunConfig {
     Duration reread_after;                     // 0: consumers never start over
     Duration lookup_every;                     // 0: no client looks up offsets
     bool mixed_versions = false;               // each client draws its protocol versions
+    bool sloppy = false;                       // clients vary what the protocol leaves open
     /// The bursts of the workload. Never empty: a continuous stream is one step at time 0.
     std::vector<StepConfig> steps;
     std::optional<Target> read_via;

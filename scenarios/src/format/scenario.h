@@ -175,6 +175,7 @@ struct WorkloadSpec {
     Distribution reread_after = Distribution::fixed(0);  // 0: consumers never start over
     Distribution lookup_every = Distribution::fixed(0);  // 0: no client looks up offsets
     Distribution mixed_versions = Distribution::fixed(0);
+    Distribution sloppy = Distribution::fixed(0);
     std::optional<Target> read_via;               // the broker consumers contact first
     std::optional<std::int64_t> reader_stops_at;  // consumers stop after this many records
     std::vector<StepSpec> steps;                  // bursts; empty: one continuous stream

@@ -164,6 +164,10 @@ constexpr Key<WorkloadSpec> workload_rows[] = {
     key<&WorkloadSpec::mixed_versions, &RunConfig::mixed_versions>("mixed_versions", boolean,
         "whether each client draws the version of each request from all that the broker serves; "
         "else clients use those of librdkafka").or_else("false"),
+    key<&WorkloadSpec::sloppy, &RunConfig::sloppy>("sloppy", boolean,
+        "whether producers and consumers send legal but unusual requests: batches with keys, "
+        "headers, or a wrong maximum timestamp, and fetches with fields that this broker may ignore")
+        .or_else("false"),
     key<&WorkloadSpec::read_via, &RunConfig::read_via>("read_via", target,
         "the broker that consumers contact first, such as n2"),
     key<&WorkloadSpec::reader_stops_at, &RunConfig::reader_stops_at>("reader_stops_at", integer,
