@@ -184,8 +184,11 @@ enum class DrillAction : std::uint8_t {
     older_copy,    // starts the peers on copies that lack committed records
     full_disk,     // starts the broker on a disk that another program has filled
     restart,       // stops the broker gracefully, and starts it again
+    start,         // starts it on what a crash or a power loss would leave of its disk
+    orders,        // gives a healthy cluster an order, which must succeed
+    frames,        // compares its requests and responses with those of another client library
 };
-inline constexpr std::size_t drill_action_count = static_cast<std::size_t>(DrillAction::restart);
+inline constexpr std::size_t drill_action_count = static_cast<std::size_t>(DrillAction::frames);
 
 /// The kind of request that the fault `request` sends.
 enum class RequestWord : std::uint8_t {

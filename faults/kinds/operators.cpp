@@ -9,7 +9,7 @@ namespace arg {
 constexpr auto drill_action =
     Argument<DrillAction>{"action", "what the operator does; any: drawn"}.of(
         "any incomplete_copy wrong_flags migration other_flags foreign_directory added_topic "
-        "repair wrong_repair older_copy full_disk restart");
+        "repair wrong_repair older_copy full_disk restart start orders frames");
 constexpr auto asks =
     Argument<RequestWord>{"asks", "what the client sends; any: drawn for each request"}.of(
         "any api_versions metadata describe_configs create_topics delete_topics create_partitions "
@@ -311,7 +311,14 @@ std::vector<FaultType> operator_kinds() {
          .text = "an operator starts or repairs a copy of this broker, maybe wrongly",
          .args = {arg::drill_action},
          .make = at_once(play_drill),
-         .swarm = {50, 60},
+         .swarm = {50, 30},
+         // A plain start is cheap, and wrong files may exist only for a moment.
+         .draw =
+             [](SwarmDraw& d) {
+                 if (d.one_in(2)) {
+                     d.set(arg::drill_action, DrillAction::start);
+                 }
+             },
          .unfit = needs_broker},
         {.name = "request",
          .text = "a client sends this broker administrative or wrong requests",

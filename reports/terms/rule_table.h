@@ -295,11 +295,22 @@ RULE(r30, "R30", safety, "requests_sound", "",
 
 // RequestsAnswered
 // A broker answers an administrative or unsupported request as the manual says. It closes the
-// connection of a request that it cannot read, and no other connection.
+// connection of a request that it cannot read, and no other connection. A healthy cluster carries
+// out an order: sim/drills/orders.cpp.
 RULE(r31, "R31", safety, "requests_sound", "",
      "A broker answers an administrative or unsupported request as the manual says. It closes "
-     "the connection of a request that it cannot read, and no other connection.",
+     "the connection of a request that it cannot read, and no other connection. A healthy "
+     "cluster carries out an order.",
      AdminAnswers)
+
+// NothingToldEarly: also sim/oracle/settled_records.cpp
+// What R16 demands of Raft's messages, for all else. An answer about a group follows the commit of
+// an entry that its broker appended after the change; the acceptance of a move follows the durable
+// manifest. The manifest, the marks and the synced end of a log state only what already holds.
+RULE(r32, "R32", safety, "requests_sound", "",
+     "A broker tells a client nothing, and records nothing as settled, before it is committed and "
+     "durable.",
+     GroupChecks, SyncProofs)
 
 // The broker, as its clients see it.
 

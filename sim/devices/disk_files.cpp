@@ -134,6 +134,19 @@ DiskImage DiskFiles::image() const {
     return image;
 }
 
+DiskImage DiskFiles::cached_image() const {
+    DiskImage image;
+    for (const auto& [name, inode] : names()) {
+        const DiskFile& file = contents_.at(inode);
+        FileBytes bytes = file.cached.value_or(file.durable);
+        for (const FileChange& change : file.unsynced) {
+            bytes.apply(change);
+        }
+        image.push_back(FileImage{name, std::move(bytes.written), bytes.size});
+    }
+    return image;
+}
+
 ByteSpan DiskFiles::durable_bytes(std::string_view name) const {
     auto const found = directory_.durable().find(name);
     return found == directory_.durable().end() ? ByteSpan{}

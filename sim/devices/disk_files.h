@@ -67,9 +67,13 @@ public:
     void replace(const DiskImage& image);
     /// See broker::Disk::machine_start().
     [[nodiscard]] std::uint64_t machine_start() const { return machine_start_; }
+    /// For a copy of a disk whose machine has not lost power.
+    void keep_machine_start(std::uint64_t of_original) { machine_start_ = of_original; }
 
     /// The durable files: the state after a power loss that drops every unsynced change.
     [[nodiscard]] DiskImage image() const;
+    /// The files as the machine sees them, without damage: the state after a crash of the process.
+    [[nodiscard]] DiskImage cached_image() const;
     /// The written part of one file of image(); empty if it has none of that name.
     [[nodiscard]] ByteSpan durable_bytes(std::string_view name) const;
     /// Whether image() would equal `image`. Copies nothing.

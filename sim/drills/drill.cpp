@@ -13,10 +13,20 @@ using broker::BrokerId;
 
 DrillOutcome run_drill(const DrillPlan& plan) {
     // In the order of DrillAction, after `any`.
-    constexpr std::array drills = {
-        start_on_incomplete_copy,  start_with_wrong_flags, migrate_directory, join_with_other_flags,
-        join_on_foreign_directory, append_topic,           repair_partition,  misuse_repair_flag,
-        restore_older_copies,      start_on_full_disk,     restart_after_stop};
+    constexpr std::array drills = {start_on_incomplete_copy,
+                                   start_with_wrong_flags,
+                                   migrate_directory,
+                                   join_with_other_flags,
+                                   join_on_foreign_directory,
+                                   append_topic,
+                                   repair_partition,
+                                   misuse_repair_flag,
+                                   restore_older_copies,
+                                   start_on_full_disk,
+                                   restart_after_stop,
+                                   start_after_crash,
+                                   give_order,
+                                   compare_frames};
     static_assert(drills.size() == drill_action_count);
     DrillOutcome outcome;
     try {
@@ -114,6 +124,33 @@ std::uint32_t Operator::start_peers() {
         }
     }
     return running;
+}
+
+bool Operator::start_cluster() {
+    if (start_peers() + 1 < plan.brokers.size() || !start(directory(), flags())) {
+        return false;
+    }
+    cluster.run_for(a_while());
+    return true;
+}
+
+std::optional<BrokerId> Operator::settled_leader(broker::PartitionId partition) {
+    for (const DrillBroker& one : plan.brokers) {
+        const broker::Replica* const replica = cluster[one.flags.id].serving(partition);
+        if (replica != nullptr && replica->watermark_known() && !replica->records().ending() &&
+            !replica->raft().configuration().joint() &&
+            replica->raft().membership().changed_at() <= replica->raft().anchor()) {
+            return one.flags.id;
+        }
+    }
+    return std::nullopt;
+}
+
+std::vector<BrokerId> Operator::settled_voters(broker::PartitionId partition) {
+    std::optional<BrokerId> const leader = settled_leader(partition);
+    return leader ? broker::raft::ids_of(
+                        cluster[*leader].serving(partition)->raft().configuration().voters)
+                  : std::vector<BrokerId>{};
 }
 
 void Operator::tell_log() {

@@ -2,13 +2,14 @@
 //
 // The copy has the disks as a power loss would leave them at this moment of the run. Real brokers
 // start on it, through start_server(). The run itself goes on unchanged, so a drill may destroy
-// data, and no other rule needs an excuse for it. R27 to R29 judge it by what the manual promises.
+// data, and no other rule needs an excuse for it. The rules judge it by the manual.
 #pragma once
 
 #include "broker_core/base/check.h"
 #include "broker_core/server/config.h"
 #include "faults/fault.h"
 #include "sim/devices/disk_file.h"
+#include "sim/drills/log_end.h"
 
 #include <optional>
 #include <source_location>
@@ -22,12 +23,24 @@ struct DrillBroker {
     std::optional<DiskImage> directory;  // none: the broker takes no part
 };
 
+/// What a start must find of one partition, by the oracle.
+struct OwedReplica {
+    broker::PartitionId partition;
+    broker::Term term;
+    LogEnd end;
+    std::optional<broker::Offset> end_offset;  // behind that entry, if it is committed
+};
+
 struct DrillPlan {
     DrillAction action = DrillAction::any;  // a drawn one by now
     std::vector<DrillBroker> brokers;       // by id - 1
     broker::BrokerId target;                // it takes part
     /// The partitions in which the target's disk has stored a term, by the oracle.
     std::vector<broker::PartitionId> joined;
+    /// These two are only for DrillAction::start. If the target's directory is what a crash of its
+    /// process leaves, the machine_start() of its disk.
+    std::optional<std::uint64_t> machine_start = {};
+    std::vector<OwedReplica> owed = {};
     broker::Instant now;
     std::uint64_t seed = 0;
 };

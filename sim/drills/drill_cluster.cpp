@@ -69,6 +69,9 @@ bool DrillCluster::run_until(const std::function<bool()>& is_reached, Duration l
     constexpr std::uint64_t rounds_max = 30'000;
     constexpr Duration round_time{10'000};
     Time const end = now_.monotonic + limit;
+    for (BrokerId id{1}; id.value() <= hosts_.size(); ++id) {
+        deliver_from(id);  // what a step of the operator has sent
+    }
     while (!is_reached()) {
         if (now_.monotonic >= end) {
             return false;

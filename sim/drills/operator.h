@@ -50,6 +50,12 @@ public:
     DiskImage stop_gracefully();
     /// Starts the other brokers on their own directories. Returns how many run.
     std::uint32_t start_peers();
+    /// Starts all brokers, and lets them come to rest. Returns false if one takes no part.
+    bool start_cluster();
+    /// The broker that leads the partition, if it is not changing the voters or deleting it.
+    [[nodiscard]] std::optional<broker::BrokerId> settled_leader(broker::PartitionId partition);
+    /// The voters of that leader; none without one.
+    [[nodiscard]] std::vector<broker::BrokerId> settled_voters(broker::PartitionId partition);
 
     /// Adds a line to the story.
     template <class... Arguments>
@@ -87,5 +93,8 @@ void misuse_repair_flag(Operator& op);
 void restore_older_copies(Operator& op);
 void start_on_full_disk(Operator& op);
 void restart_after_stop(Operator& op);
+void start_after_crash(Operator& op);
+void give_order(Operator& op);
+void compare_frames(Operator& op);
 
 }  // namespace brokersim

@@ -41,19 +41,6 @@ bool has_sealed_segment(const DiskImage& files, PartitionId partition,
     });
 }
 
-/// The voters of the partition, if it has a leader that is not changing them; else none.
-std::vector<BrokerId> settled_voters(Operator& op, PartitionId partition) {
-    for (const DrillBroker& one : op.plan.brokers) {
-        const broker::Replica* const replica = op.cluster[one.flags.id].serving(partition);
-        if (replica != nullptr && replica->watermark_known() && !replica->records().ending() &&
-            !replica->raft().configuration().joint() &&
-            replica->raft().membership().changed_at() <= replica->raft().anchor()) {
-            return broker::raft::ids_of(replica->raft().configuration().voters);
-        }
-    }
-    return {};
-}
-
 void request_move(Operator& op, PartitionId partition, const std::vector<BrokerId>& to) {
     broker::protocol::AlterReassignmentsRequest request;
     broker::protocol::ReassignedTopic& topic = request.topics.add();
@@ -70,13 +57,11 @@ void request_move(Operator& op, PartitionId partition, const std::vector<BrokerI
 }
 
 void restart_during_move(Operator& op) {
-    if (op.plan.joined.empty() || op.start_peers() + 1 < op.plan.brokers.size() ||
-        !op.start(op.directory(), op.flags())) {
+    if (op.plan.joined.empty() || !op.start_cluster()) {
         return;
     }
-    op.cluster.run_for(op.a_while());
     PartitionId const partition = op.pick(op.plan.joined);
-    std::vector<BrokerId> const from = settled_voters(op, partition);
+    std::vector<BrokerId> const from = op.settled_voters(partition);
     std::vector<BrokerId> to = op.topics().partition(partition).hosts;
     std::erase_if(to, [&](BrokerId) { return op.random.below(3) == 0; });
     auto const view = [&] {
@@ -106,7 +91,7 @@ void restart_during_move(Operator& op) {
             op.cluster.start(peer.flags.id, peer.flags);
         }
     }
-    auto const has_moved = [&] { return settled_voters(op, partition) == to; };
+    auto const has_moved = [&] { return op.settled_voters(partition) == to; };
     op.expect(op.cluster.run_until(has_moved, op.patience()), "R30.forgotten",
               "and its peers do not carry out the move");
 }

@@ -14,7 +14,7 @@ brokersim_library(brokersim_oracle brokersim::oracle
 # The oracle itself, with the rules that look at hosts. A change of these compiles no checker again.
 brokersim_library(brokersim_cluster_rules brokersim::cluster_rules
     SOURCES disk_drain.cpp group_progress.cpp host_rules.cpp oracle.cpp progress.cpp
-            settle_progress.cpp settlement.cpp standstill.cpp
+            settle_progress.cpp settled_records.cpp settlement.cpp standstill.cpp
     LINK brokersim::oracle)
 
 # The table of rules names checkers by their classes, so stream.h includes every header.

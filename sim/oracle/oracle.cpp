@@ -82,6 +82,9 @@ Oracle::Answer Oracle::on_response(Host& host, std::uint32_t connection, Request
         return exhibit_of(evidence_,
                           {host.number, tag, payload, violation.text, node, host.at(now()).now});
     });
+    if (tag.kind == RequestKind::admin) {
+        check_move_stored(host, tag, payload);
+    }
     for (RequestTag& part : tag.further) {
         part.answer_epoch = term_at(node, PartitionId{part.partition});
     }

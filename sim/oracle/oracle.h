@@ -1,9 +1,10 @@
 // Oracle: knows the truth about one run, and checks every rule against it.
 //
-// The world tells it what happens, and reports no violation itself. The rules are in four places:
+// The world tells it what happens, and reports no violation itself. The rules are in five places:
 //
 //   invariants/, groups/   checkers of the typed events (events.h) that steps and messages give
 //   host_rules.cpp         what a start, an exit, a disk error or an idle broker must look like
+//   settled_records.cpp    what a broker may write into its manifest and its marks
 //   progress.h             liveness during the faults
 //   settlement.h           liveness after the faults
 //
@@ -14,6 +15,7 @@
 #include "sim/oracle/host.h"
 #include "sim/oracle/node_records.h"
 
+#include <map>
 #include <optional>
 #include <vector>
 
@@ -167,6 +169,15 @@ public:
     /// L8, for a broker that serves and has been idle for a while.
     void check_leaks(const Host& host);
 
+    // What a broker records or tells as settled (R32): settled_records.cpp --------------------
+
+    /// A write to a file of the whole directory completes.
+    void check_manifest(const Host& host, ByteSpan written);
+    /// The creation of a file of the partition completes.
+    void check_mark(const Host& host, PartitionId partition, std::string_view name);
+    /// The broker has read a request for a move. Returns the number of the wish that it had then.
+    std::uint64_t note_move(const Host& host, std::uint32_t call);
+
     /// A generous bound on the events of a healthy run so far. A run that hits its event limit with
     /// more is a livelock (L5). messages: how many the workload has had to send.
     [[nodiscard]] std::uint64_t usual_events(std::uint64_t messages) const;
@@ -176,6 +187,8 @@ public:
     void drain_from_disks(PartitionId partition);
 
 private:
+    void check_move_stored(const Host& host, const RequestTag& tag, ByteSpan payload);
+
     bool enabled_;
     Model model_;
     Violations violations_;
@@ -183,6 +196,8 @@ private:
     EventStream stream_;
     NodeRecords records_;
     std::vector<PartitionLife> lives_;
+    /// Of note_move(), by node and call.
+    std::map<std::pair<std::uint32_t, std::uint32_t>, std::uint64_t> wishes_read_;
 };
 
 }  // namespace brokersim

@@ -85,8 +85,16 @@ void Cluster::on_disk_done(const Work& work) {
     if (!completes(host, work)) {
         return;
     }
-    bool const is_directory_sync =
-        host.disk->operations().slots()[work.payload].kind == DiskOperation::Kind::sync_dir;
+    const DiskOperation& operation = host.disk->operations().slots()[work.payload];
+    bool const is_directory_sync = operation.kind == DiskOperation::Kind::sync_dir;
+    if (PartitionId const partition = broker::partition_of(operation.id);
+        partition == broker::server::whole_directory) {
+        if (operation.is_write() && oracle_.enabled()) {
+            oracle_.check_manifest(host, operation.data);
+        }
+    } else if (operation.kind == DiskOperation::Kind::create && oracle_.enabled()) {
+        oracle_.check_mark(host, partition, operation.from);
+    }
     broker::Event const event = complete(host, work.payload);
     step(host, event);
     if (is_directory_sync && oracle_.enabled() && host.incarnation == work.incarnation) {
@@ -312,6 +320,7 @@ void Cluster::deliver_call(Host& host, std::uint32_t connection, RequestTag& tag
         oracle_.faults.mark_effective(*call.element);
     }
     oracle_.publish(RequestArrived{host.at(oracle_.now()), connection, tag});
+    std::uint32_t const number = tag.call;  // the answer ends the life of the tag
     std::uint32_t const incarnation = host.incarnation;
     auto const is_alive = [&] { return host.up() && host.incarnation == incarnation; };
     broker::Result<std::optional<Bytes>> const request = read_request(bytes, call.room_bytes);
@@ -320,6 +329,9 @@ void Cluster::deliver_call(Host& host, std::uint32_t connection, RequestTag& tag
         step(host, broker::ConnectionClosed{id_of(connection)});
     } else if (*request) {
         step(host, broker::RequestReceived{id_of(connection), **request});
+    }
+    if (call.move && is_alive()) {
+        oracle_.note_move(host, number);
     }
     oracle_.publish(AdminRequestRead{oracle_.network.connections().at(connection),
                                      is_alive() ? host.node() : nullptr});

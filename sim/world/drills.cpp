@@ -20,6 +20,12 @@ Rule rule_of(DrillAction action) {
             return Rule::r28;
         case DrillAction::restart:
             return Rule::l5;
+        case DrillAction::start:
+            return Rule::r24;
+        case DrillAction::orders:
+            return Rule::r31;
+        case DrillAction::frames:
+            return Rule::b13;
         case DrillAction::any:
         case DrillAction::migration:
         case DrillAction::repair:
@@ -29,6 +35,32 @@ Rule rule_of(DrillAction action) {
             break;
     }
     return Rule::r29;
+}
+
+/// Lets the target's process crash, or its machine lose power, and notes what its disk keeps.
+void plan_start(const Oracle& oracle, const Host& host, DrillPlan& plan) {
+    const DiskTruth& truth = oracle.truth();
+    bool const keeps_cache = plan.seed % 2 == 0;
+    if (keeps_cache) {
+        plan.brokers[host.index()].directory = host.disk->files().cached_image();
+        plan.machine_start = host.disk->files().machine_start();
+    }
+    for (PartitionId const partition : plan.joined) {
+        const InfoLog& committed = oracle.model()[partition].committed;
+        if (truth.contradicts_base(host.number, partition) || committed.ends()) {
+            continue;
+        }
+        const FoldedLog& log = keeps_cache ? truth.written_log(host.number, partition)
+                                           : truth.durable_log(host.number, partition);
+        OwedReplica& owed =
+            plan.owed.emplace_back(partition, truth.hard_state(host.number, partition).term);
+        if (const Link* const last = log.at(log.last_index())) {
+            owed.end = {log.last_index(), last->term};
+            if (committed[owed.end.index].chain == last->chain) {
+                owed.end_offset = broker::Offset{committed[owed.end.index].end_offset};
+            }
+        }
+    }
 }
 
 DrillPlan plan_drill(const Cluster& cluster, std::uint32_t host, DrillAction action,
@@ -52,6 +84,9 @@ DrillPlan plan_drill(const Cluster& cluster, std::uint32_t host, DrillAction act
         if (oracle.truth().hard_state(host + 1, partition).term != broker::Term{}) {
             plan.joined.push_back(partition);
         }
+    }
+    if (action == DrillAction::start && plan.brokers[host].directory) {
+        plan_start(oracle, cluster[host], plan);
     }
     return plan;
 }

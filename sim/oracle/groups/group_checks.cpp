@@ -89,6 +89,7 @@ GroupChecks::GroupChecks(const Evidence& evidence)
       generations_{evidence, commits_},
       resumed_{evidence, evidence.tuning.broker},
       expiry_{evidence, commits_},
+      told_{evidence, offsets_},
       brokers_(evidence.topics.brokers()) {}
 
 template <class Text>
@@ -179,6 +180,16 @@ void GroupChecks::on(const StepHandled& e) {
         }
     }
     Broker& broker = brokers_[node - 1];
+    // Most steps only replicate. Should one change a group, the next other step shows that.
+    if (now < broker.quiet_until && state.facts().empty() && state.coordinator() != nullptr &&
+        (std::holds_alternative<broker::DatagramReceived>(e.cause) ||
+         std::holds_alternative<broker::DiskDone>(e.cause))) {
+        return;
+    }
+    const broker::groups::Coordinator* const coordinator = state.coordinator();
+    broker.quiet_until = coordinator == nullptr ? Time{}
+                                                : std::min(coordinator->next_deadline(),
+                                                           coordinator->expiry().next_deadline());
     GroupCall* const call = std::exchange(broker.arriving, nullptr);
     std::shared_ptr<const CoordinatorView> const before = broker.view;
     if (!is_current(*before, state, offsets_)) {
@@ -188,7 +199,7 @@ void GroupChecks::on(const StepHandled& e) {
                 waiting.views.push_back(broker.view);
             }
         }
-        on_new_view(node, *before, call, now);
+        on_new_view(e, *before, call);
     }
     if (call != nullptr) {
         call->views_of_arrival = call->views.size();
@@ -222,8 +233,9 @@ void GroupChecks::on(const StepHandled& e) {
     }
 }
 
-void GroupChecks::on_new_view(std::uint32_t node, const CoordinatorView& before,
-                              const GroupCall* call, Time now) {
+void GroupChecks::on_new_view(const AtBroker& e, const CoordinatorView& before,
+                              const GroupCall* call) {
+    const auto& [node, state, now] = e;
     Broker& broker = brokers_[node - 1];
     const CoordinatorView& view = *broker.view;
     bool const is_resumed = view.term != before.term;
@@ -239,6 +251,9 @@ void GroupChecks::on_new_view(std::uint32_t node, const CoordinatorView& before,
                                   is_resumed ? group : before.group(name), now);
     }
     for (const auto& [name, rules] : broker.groups) {
+        if (evidence_.trace == nullptr || !evidence_.trace->is_read()) {
+            break;
+        }
         if (std::string const text = text_of(view.group(name));
             text != text_of(before.group(name))) {
             log([&, group = name] {
@@ -258,6 +273,7 @@ void GroupChecks::on_new_view(std::uint32_t node, const CoordinatorView& before,
         resumed_.on_change(place, name, view.group(name));
         if (!is_resumed) {
             generations_.on_change(node, place, name, before.group(name), view.group(name), call);
+            told_.on_change(e, place.term, before.group(name), view.group(name));
         }
     }
 }
@@ -340,9 +356,11 @@ std::string GroupChecks::check_answer(const GroupCall& call, ByteSpan body) {
        [&](const auto& answer) { member = check_join(call, answer); });
     on(protocol::decode<protocol::SyncGroupResponse>, [&](const auto& answer) {
         if (counts && answer.error == KafkaError::none) {
+            std::int32_t const generation =
+                std::get<protocol::SyncGroupRequest>(call.request).generation;
+            told_.on_told(call, ToldChanges::Change::assigned, call.member(), generation);
             generations_.on_synced(call, answer.assignment);
-            resumed_.on_told(call, call.member(),
-                             std::get<protocol::SyncGroupRequest>(call.request).generation);
+            resumed_.on_told(call, call.member(), generation);
         }
         compare(answer);
     });
@@ -375,6 +393,7 @@ std::string GroupChecks::check_join(const GroupCall& call,
         return {};
     }
     if (!is_of_lost_log(call.place)) {
+        told_.on_told(call, ToldChanges::Change::joined, answer.member, answer.generation);
         generations_.on_joined(call, answer);
         resumed_.on_told(call, answer.member, answer.generation);
     }
@@ -386,6 +405,7 @@ void GroupChecks::check_leave(const GroupCall& call, const protocol::LeaveGroupR
     std::vector<protocol::LeavingMember> const entries = leaving_members(call);
     for (std::size_t i = 0; i < entries.size(); ++i) {
         if (!is_of_lost_log(call.place) && leave_error(answer, i) == KafkaError::none) {
+            told_.on_told(call, ToldChanges::Change::left, entries[i].id, 0);
             generations_.on_left(call, entries[i]);
         }
     }

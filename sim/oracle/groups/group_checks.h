@@ -7,6 +7,7 @@
 #include "sim/oracle/groups/generation_rules.h"
 #include "sim/oracle/groups/rebalance_rules.h"
 #include "sim/oracle/groups/resumed_groups.h"
+#include "sim/oracle/groups/told_changes.h"
 #include "sim/trace.h"
 
 #include <cstdint>
@@ -40,14 +41,14 @@ private:
         std::map<std::string, RebalanceRules, std::less<>> groups;  // in the view's term
         std::map<std::string, Time, std::less<>> pending_ids;       // with their earliest ends
         GroupCall* arriving = nullptr;
+        Time quiet_until;  // the next deadline of its coordinator; 0: it has none that serves
     };
 
     /// The node has closed the connection, or has learned of its end.
     void on_closed(std::uint32_t node, broker::ConnectionId connection, Time now);
     /// The log of offsets has legally lost committed entries.
     void on_loss();
-    void on_new_view(std::uint32_t node, const CoordinatorView& before, const GroupCall* call,
-                     Time now);
+    void on_new_view(const AtBroker& e, const CoordinatorView& before, const GroupCall* call);
     /// Returns the member id of a successful JoinGroup answer, else nothing.
     std::string check_answer(const GroupCall& call, ByteSpan body);
     std::string check_join(const GroupCall& call,
@@ -70,6 +71,7 @@ private:
     GenerationRules generations_;
     ResumedGroups resumed_;
     ExpiryRules expiry_;
+    ToldChanges told_;
     std::vector<Broker> brokers_;               // by node - 1
     std::map<std::uint32_t, GroupCall> calls_;  // the unanswered ones
     std::set<std::uint32_t> leaders_;           // the nodes that have ever led the offsets

@@ -1,4 +1,4 @@
-// SyncProofs: a log records how far it is synced. Checks R24.unproven.
+// SyncProofs: a log records how far it is synced. Checks R24.unproven and R32.synced.
 //
 // A recovery tells damage from a torn tail only by these records, and damage that reveals a missing
 // one is rare. So each frame must prove the frames that were synced when it was appended, and the
@@ -22,6 +22,28 @@ public:
             sample = {};
         } else if (e.fact.last.value() % 16 == 0 && synced >= sample.appended) {
             check(e, std::exchange(sample, {e.fact.last, synced}), synced);
+        }
+    }
+
+    /// Else a power loss would pass for damage.
+    void on(const DiskChanged& e) {
+        const ReplicaFiles& files = disks_.files(e.node, e.model.id);
+        if (std::exchange(recorded_[e], files.synced) == files.synced) {
+            return;
+        }
+        auto const segment =
+            std::ranges::find(files.segments | std::views::reverse, files.synced.segment,
+                              [](const Segment& each) { return each.header.segment; });
+        if (segment == files.segments.rend()) {
+            return;
+        }
+        for (const Frame& frame : segment->frames() | std::views::reverse) {
+            if (segment->header.base + frame.end <= files.synced.end) {
+                require("R32.synced", frame.durable || disks_.setbacks(e.node) > 0, e.node,
+                        "records that its log of {} is synced up to entry {}, which is not",
+                        e.model.name, frame.index);
+                return;
+            }
         }
     }
 
@@ -67,6 +89,7 @@ private:
     }
 
     PerReplica<Sample> samples_{topics_};
+    PerReplica<broker::wal::SyncedEnd> recorded_{topics_};
 };
 
 }  // namespace brokersim
