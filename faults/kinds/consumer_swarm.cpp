@@ -52,8 +52,10 @@ public:
         element.set(arg::phase, phase);
         return element;
     }
-    void strike_members(std::string_view kind, Duration lasts) {
-        add(kind, group_target(TargetKind::members, group_)).lasts = lasts;
+    Element& strike_members(std::string_view kind, Duration lasts) {
+        Element& element = add(kind, group_target(TargetKind::members, group_));
+        element.lasts = lasts;
+        return element;
     }
     void administer(GroupAction action) {
         Element& element = add("group_admin", plain_target(TargetKind::all));
@@ -156,6 +158,29 @@ void disturb_rebalance(Episode& episode) {
     }
 }
 
+/// A rebalance is over in a few round trips, so little else happens during one. Here slow members
+/// hold one of its two phases open, while others come and go.
+void hold_rebalance(Episode& episode) {
+    bool const holds_sync = !episode.one_in(3);
+    Element& stall = holds_sync && episode.one_in(2)
+                         ? episode.strike_members("member_stall", episode.draw_absence())
+                         : episode.strike_member("member_stall");
+    stall.set(arg::part, holds_sync ? StallPart::sync : StallPart::handling);
+    episode.strike_member(episode.one_of({"member_leave", "member_resubscribe"})).lasts =
+        episode.draw_moment();
+    for (int left = episode.one_of({1, 2, 4}); left > 0; --left) {
+        episode.wait(episode.draw_moment());
+        if (episode.one_in(4)) {
+            episode.administer(GroupAction::any);
+        } else {
+            episode
+                .strike_member(episode.one_of({"member_crash", "member_leave"}),
+                               holds_sync ? MemberPhase::syncing : MemberPhase::joining)
+                .lasts = episode.draw_moment();
+        }
+    }
+}
+
 void isolate_member(Episode& episode) {
     if (episode.one_in(2)) {
         episode.cut_member_off();
@@ -236,6 +261,7 @@ constexpr std::array episode_classes = {
     EpisodeClass{"restart", 70, 8, restart_member},
     EpisodeClass{"zombie", 70, 8, make_zombie},
     EpisodeClass{"rebalance", 70, 8, disturb_rebalance},
+    EpisodeClass{"held_rebalance", 60, 10, hold_rebalance},
     EpisodeClass{"isolation", 50, 10, isolate_member},
     EpisodeClass{"admin", 60, 4, administer},
     EpisodeClass{"empty", 60, 20, empty_group},
@@ -268,7 +294,8 @@ std::vector<Duration> draw_times(broker::Random& random, std::span<const Window>
 }  // namespace
 
 void draw_group_swarm(Draws& draws, std::span<const Window> windows, const FaultPhase& phase,
-                      std::vector<Element>& plan) {
+                      std::int64_t pace, std::vector<Element>& plan) {
+    constexpr std::int64_t pace_max = 400;  // an episode needs about a session
     std::vector<Element> drawn;
     for (const EpisodeClass& row : episode_classes) {
         std::string const at = fmt::format("/faults/swarm/groups/{}", row.name);
@@ -276,7 +303,9 @@ void draw_group_swarm(Draws& draws, std::span<const Window> windows, const Fault
         if (random.below(100) >= row.on_percent) {
             continue;
         }
-        Duration const mean = phase.timeout * row.every * random.log_uniform(50, 200) / 100;
+        std::int64_t const own_pace =
+            pace > 100 ? random.log_uniform(100, std::min(pace, pace_max)) : 100;
+        Duration const mean = phase.timeout * row.every * random.log_uniform(50, 200) / own_pace;
         draws.remember(at + "/every", write_duration(mean.nanoseconds()));
         std::size_t number = 0;
         for (Duration const begin : draw_times(random, windows, mean)) {

@@ -103,7 +103,7 @@ struct SwarmDraw {
 /// Appends faults of members, administrators of groups and coordinators. Requires a group.
 /// faults/kinds/ defines it.
 void draw_group_swarm(Draws& draws, std::span<const Window> windows, const FaultPhase& phase,
-                      std::vector<Element>& plan);
+                      std::int64_t pace, std::vector<Element>& plan);
 
 /// Appends the elements of `fault` to the plan, ordered by time.
 void draw_random_fault(Draws& draws, const RandomFault& fault, const FaultPhase& phase,

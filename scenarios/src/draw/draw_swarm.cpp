@@ -452,7 +452,7 @@ void draw_swarm_faults(Draws& draws, const SwarmStyle& style,
         aim_at_zones(draws, phase, drawn);
     }
     if (!phase.groups.empty() && std::ranges::find(on, true) != on.end()) {  // else a control run
-        draw_group_swarm(draws, windows, phase, drawn);
+        draw_group_swarm(draws, windows, phase, style.pace, drawn);
     }
     // Also drops faults of the kinds in `replaced` that were added to prepare for other faults.
     std::erase_if(drawn, [&](const Element& element) { return is_replaced(element.kind); });
