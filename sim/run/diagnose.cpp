@@ -79,23 +79,35 @@ RunOptions like(const RunOptions& options, const std::vector<Element>& plan) {
     return again;
 }
 
-/// Ends a run at its first violation of an invariant, which decides the rule that it fails with.
+/// Ends a run at its first violation of an invariant, which decides the rule that it fails with, or
+/// well after the time of the failure that it is to repeat. A much later one would be another.
 class UntilViolation final : public RunWatch {
 public:
-    [[nodiscard]] bool ends_run() const override { return is_violated_; }
-    void on_event(std::uint64_t /*event*/, Time /*now*/, const Work& /*work*/) override {}
-    void on_first_violation(std::string_view /*rule*/) override { is_violated_ = true; }
+    explicit UntilViolation(const RunResult& failed) {
+        constexpr Duration least_wait{5'000'000'000};
+        if (!failed.violations.empty() && failed.violations.front().id == failed.violated.front()) {
+            Time const at = failed.violations.front().time;
+            until_ = at + std::max((at - Time{}) / 2, least_wait);
+        }
+    }
+
+    [[nodiscard]] bool ends_run() const override { return is_over_; }
+    void on_event(std::uint64_t /*event*/, Time now, const Work& /*work*/) override {
+        is_over_ = now > until_;
+    }
+    void on_first_violation(std::string_view /*rule*/) override { is_over_ = true; }
     void on_end() override {}
 
 private:
-    bool is_violated_ = false;
+    Time until_ = Time::never();
+    bool is_over_ = false;
 };
 
 /// Whether the run with this plan breaks the same rule first, or the same expectation. Adds the
 /// events that it played.
 bool fails_alike(const Scenario& scenario, const RunOptions& options, const RunResult& failed,
                  const std::vector<Element>& plan, std::uint64_t& events) {
-    UntilViolation watch;
+    UntilViolation watch{failed};
     RunOptions again = like(options, plan);
     // Without invariants a result lists no violations, although some rules are still checked.
     again.watch = options.checks.invariants ? &watch : nullptr;
@@ -108,7 +120,7 @@ bool fails_alike(const Scenario& scenario, const RunOptions& options, const RunR
                    one.expectation.text() == broken->expectation.text();
         });
     }
-    return (run.ended_by_watch || run.verdict == RunVerdict::fail) &&
+    return (run.ended_by_watch || run.verdict == RunVerdict::fail) && !run.violated.empty() &&
            run.violated.front() == failed.violated.front();
 }
 
