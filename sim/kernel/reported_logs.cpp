@@ -87,10 +87,12 @@ void ReportedLogs::rungs(std::uint32_t node, const ReportedLog& of, Change step,
 
 void ReportedLogs::on_start(std::uint32_t node, std::uint32_t incarnation) {
     ReportedLog& own = logs_[node - 1];
+    std::uint64_t const ever_committed = own.ever_committed;
     if (own.is_recovered) {
         before_crash_[node - 1] = std::move(own);
     }
     own = empty_log(logs_.size());
+    own.ever_committed = ever_committed;
     own.incarnation = incarnation;
     if (of_.log == 0) {  // the first log tells of the process
         moment(node, Change::started);
@@ -195,6 +197,9 @@ void ReportedLogs::appended(std::uint32_t node, std::uint64_t index, std::uint64
         own.entries.back().messages = of_.messages_in(data);
     }
     rungs(node, own, Change::appended, index - 1, index);
+    if (own.is_recovered) {
+        own.ever_committed = std::min(own.ever_committed, index - 1);
+    }
 }
 
 void ReportedLogs::truncated(std::uint32_t node, std::uint64_t index) {
@@ -301,8 +306,9 @@ void ReportedLogs::committed(std::uint32_t node, std::uint64_t index) {
                 "commits entry {} of term {}; the committed one is of term {}", next, term,
                 commit.term);
     }
-    rungs(node, own, Change::committed, own.committed, index);
+    rungs(node, own, Change::committed, own.ever_committed, index);
     own.committed = index;
+    own.ever_committed = std::max(own.ever_committed, index);
     moment(node, Change::commit_moved);
     of_.announce("raft_committed", node);
 }

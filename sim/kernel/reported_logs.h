@@ -35,6 +35,7 @@ struct ReportedLog {
     std::deque<Entry> entries;  // those after `start`
     std::uint64_t stored = 0;
     std::uint64_t committed = 0;
+    std::uint64_t ever_committed = 0;  // each start commits these entries again, which is no news
     std::uint64_t applied = 0;
     std::uint64_t term = 0;
     bool leads = false;

@@ -183,7 +183,8 @@ struct RecordedReplica {
     std::uint64_t written = 0;
     std::uint64_t synced = 0;
     std::uint64_t committed = 0;
-    std::uint64_t leads_in = 0;  // the term in which it leads; 0: it does not lead
+    std::uint64_t ever_committed = 0;  // each start commits these entries again, which is no news
+    std::uint64_t leads_in = 0;        // the term in which it leads; 0: it does not lead
     bool exists = false;
 
     [[nodiscard]] std::uint64_t last() const { return start + log.size(); }
@@ -422,9 +423,11 @@ private:
             }
             take_entries(of, replica.raft().log(), fact.last);
             add_entries(Change::appended, of, index - 1, of.last());
+            of.ever_committed = std::min(of.ever_committed, index - 1);
         } else if (fact.kind == FactKind::committed) {
-            add_entries(Change::committed, of, of.committed, index);
+            add_entries(Change::committed, of, of.ever_committed, index);
             of.committed = std::max(of.committed, index);
+            of.ever_committed = std::max(of.ever_committed, index);
             add_change(Change::commit_moved, of, term);
         } else if (fact.kind == FactKind::serving) {
             on_recovered(of, replica.raft().log(), fact.last);
