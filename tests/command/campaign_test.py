@@ -343,7 +343,7 @@ def test_weights(tmp_path):
 
     library = weights("scenarios/library/swarm")
     assert (library["focus-swarm"], library["quick-swarm"], library["file-error-swarm"]) == \
-        ("300", "8", "")
+        ("3000", "40", "")
     assert weights("file-error-swarm", "quick-swarm")["file-error-swarm"] == "8", \
         "a named one is searched"
     (tmp_path / "own.json").write_text(json.dumps(
