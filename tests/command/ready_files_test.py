@@ -29,6 +29,19 @@ done
 """
 
 
+@pytest.mark.parametrize("words, is_long", [
+    ("campaign --budget 8h", True), ("campaign -q --budget=90m", True),
+    ("campaign --budget 3600", True), ("campaign --budget 1.5h", True),
+    ("campaign --budget 5m", False), ("campaign --budget 9000ms", False),
+    ("campaign --seeds 9000", False), ("campaign --budget 8h --dry-run", False),
+    ("campaign --resume", False), ("shrink --budget 8h", False)])
+def test_dev_takes_the_fast_build_for_long_campaigns(words, is_long):
+    function = re.search(r"^is_long_campaign\(\).*?^}", (ROOT / "dev").read_text(), re.M | re.S)[0]
+    done = subprocess.run(["bash", "-uc", f"brokersim=none; {function}; is_long_campaign {words}"],
+                          capture_output=True, text=True)
+    assert (done.returncode, done.stderr) == (0 if is_long else 1, "")
+
+
 def yaml_module():
     try:
         import yaml
@@ -197,4 +210,4 @@ done
     assert summary(tmp_path / "tree/runs/night-31")["holes"] == [], "a missing part joins its night"
     submit("33")
     assert "previous" in summary(tmp_path / "tree/runs/night-33"), "the next night is compared"
-    assert (tmp_path / "tree/runs/night-33/corpus.jsonl").exists(), "it searches by feedback"
+    assert (tmp_path / "tree/runs/night-33/corpus.jsonl").exists(), "it keeps a corpus"
