@@ -79,7 +79,7 @@ struct SeedResult {
     std::vector<std::string> resembles;
     /// The seed comes from the scenario's own list, so another scenario may run the same seed.
     bool listed = false;
-    std::string variation = {};      // by which a guided search has derived the run from the seed
+    std::string variation = {};      // by which the run derives from that of the seed
     std::string damage = {};         // of a failure: client_damage(); empty: clients saw none
     std::string mechanism = {};      // of a failure: Diagnosis::mechanism
     std::int64_t cpu_ns = 0;         // 0: not measured
@@ -151,7 +151,7 @@ struct ChunkResult {
     void add(const ChunkResult& more);
     /// Whether its scenario must not pass.
     [[nodiscard]] bool is_canary(const Manifest& manifest) const;
-    /// Whether a guided search chose its runs, which are then no sample of the scenario.
+    /// Whether its runs come from a corpus, and so are no sample of the scenario.
     [[nodiscard]] bool is_searched() const { return chunk >= first_search_chunk; }
 };
 std::string to_json(const ChunkResult& result, bool wall = true);

@@ -47,7 +47,7 @@ struct Summary {
     std::uint64_t chunks = 0;
     ChunkResult total;                             // of the scenarios that must pass
     std::map<std::string, ChunkResult> scenarios;  // of each of these, by name
-    /// `total` without the runs that a guided search has chosen. Those are no sample of their
+    /// `total` without the runs of a corpus. Those are no sample of their
     /// scenarios, so no estimate and no doubt about a scenario rests on them.
     ChunkResult sampled;
     /// The scenarios that must not pass: each plants a bug that must be found, must violate a

@@ -15,7 +15,6 @@
 #include "sim/process/own_executable.h"
 #include "sim/process/print.h"
 #include "sim/runner/protocol.h"
-#include "sim/search/feedback.h"
 
 #include <fmt/format.h>
 
@@ -182,7 +181,7 @@ Job Driver::play_seeds(const ChunkPlan& plan, Pass pass, Played& played) {
             seed.k = k;
             seed.listed = plan_.is_listed(k);
             if (is_covered && !outcome.end) {
-                search_->on_planned(plan.scenario, read_feedback(outcome.feedback), seed);
+                search_->on_planned(scenario, outcome.new_blocks, seed);
             }
             played.add(seed);
             played.has_lost_seed = played.has_lost_seed || outcome.end;
@@ -232,12 +231,11 @@ Job Driver::play_chunk(ChunkPlan plan) {
     }
 }
 
-Job Driver::play_trial() {
-    Searcher::Trial const trial = search_->next();
-    const reports::CampaignScenario& scenario = manifest_.scenarios[trial.input.scenario];
-    std::string const variation = write_variation(trial.input.variation);
+Job Driver::play_carried(GuidedSearch::Carried carried) {
+    const reports::CampaignScenario& scenario = *carried.scenario;
+    std::string const variation = write_variation(carried.entry.variation);
     SeedRequest const request{.path = varied_path(scenario.path, variation),
-                              .seed = trial.input.seed,
+                              .seed = carried.entry.seed,
                               .executable = search_->executable(),
                               .wanted = {.checks = true}};
     std::int64_t const began_ns = wall_clock_ns();
@@ -246,7 +244,7 @@ Job Driver::play_trial() {
     order_.charge_search(wall_clock_ns() - began_ns);
     SeedOutcome const outcome = runner_.outcome(request, call);
     if (!record_trouble(outcome, {varied_path(scenario.name, variation), request.seed})) {
-        search_->on_trial(trial, read_feedback(outcome.feedback), outcome.result);
+        search_->on_carried(carried, outcome.new_blocks, outcome.result);
     }
 }
 
@@ -259,8 +257,8 @@ std::optional<Job> Driver::next_job() {
     if (is_time_up_) {
         return std::nullopt;
     }
-    if (search_ && order_.is_turn_of_search()) {
-        return play_trial();
+    if (search_ && search_->has_carried() && order_.is_turn_of_search()) {
+        return play_carried(search_->take_carried());
     }
     return order_.next().transform([&](const ChunkPlan& plan) { return play_chunk(plan); });
 }

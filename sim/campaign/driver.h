@@ -2,7 +2,7 @@
 //
 // Happy path: a job plays the seeds of a chunk, and writes the chunk's line after the last one. If
 // the plan says so, it plays the chunk again in another process and compares the two. In a guided
-// campaign a job may be one trial of the search instead.
+// campaign a job may be one run of an earlier corpus instead.
 // Failure modes: a worker crashes or hangs (its seed is a finding, and a new worker continues the
 // chunk); it runs out of memory or is killed from outside (the chunk runs once more); the disk is
 // full (the command ends, and written results stay intact); a signal (running chunks get half a
@@ -49,7 +49,7 @@ private:
     std::optional<Job> next_job();
     Job play_chunk(ChunkPlan plan);
     Job play_seeds(const ChunkPlan& plan, Pass pass, Played& played);
-    Job play_trial();
+    Job play_carried(GuidedSearch::Carried carried);
     void compare(const Played& first, const Played& second);
     void record(const ClosedChunk& closed);
     void record_search(GuidedSearch::Flush flush);

@@ -1,15 +1,12 @@
-// Connects the searcher with the campaign's scenarios, chunks, reached lines and corpus.
+// Turns the blocks that runs reach into result lines and a corpus.
 #include "sim/campaign/guided_search.h"
 
-#include "broker_core/base/hash.h"
 #include "files/installation.h"
 #include "files/write_file.h"
 #include "reports/results/merge.h"
 #include "reports/results/results.h"
 #include "sim/process/print.h"
 #include "sim/process/wall_clock.h"
-#include "sim/search/feedback.h"
-#include "sim/search/searcher.h"
 
 #include <algorithm>
 #include <map>
@@ -62,13 +59,8 @@ std::vector<ClosedChunk> SearchChunks::take_closed() {
 ReachTracker::ReachTracker(const CodeMap& map, const ChangedLines& changed) {
     std::set<const CodeLine*> const changed_code =
         code_of_changes(changed, map, shared_files()).code;
-    const CodeLine* next_change = nullptr;
-    for (const CodeLine& line : map | std::views::reverse) {
+    for (const CodeLine& line : map) {
         bool const is_changed = changed_code.contains(&line);
-        next_change = is_changed ? &line : next_change;
-        if (next_change != nullptr && next_change->place.function == line.place.function) {
-            aims_.insert(line.blocks.begin(), line.blocks.end());
-        }
         if (!line.begins_block && !is_changed) {
             continue;
         }
@@ -80,9 +72,10 @@ ReachTracker::ReachTracker(const CodeMap& map, const ChangedLines& changed) {
     }
 }
 
-void ReachTracker::add(const Feedback& feedback) {
-    for (const Sighting& sighting : feedback.sightings) {
-        if (auto const block = awaited_.extract(sighting.feature.address())) {
+bool ReachTracker::add(std::span<const std::uint64_t> blocks) {
+    std::size_t const before = reached_.size();
+    for (std::uint64_t const address : blocks) {
+        if (auto const block = awaited_.extract(address)) {
             for (const reports::FileAndLine& line : block.mapped()) {
                 if (reached_.insert(line).second) {
                     new_.push_back(line);
@@ -90,69 +83,57 @@ void ReachTracker::add(const Feedback& feedback) {
             }
         }
     }
+    return reached_.size() > before;
 }
 
 std::vector<reports::FileAndLine> ReachTracker::take_new() {
     return std::exchange(new_, {});
 }
 
-std::vector<std::uint64_t> search_weights(const reports::Manifest& manifest) {
-    std::vector<std::uint64_t> weights;
-    for (const reports::CampaignScenario& one : manifest.scenarios) {
-        weights.push_back(one.search_weight());
-    }
-    return weights;
-}
-
-std::vector<SearchInput> inputs_of(const Corpus& corpus, const reports::Manifest& manifest) {
-    std::map<std::string_view, std::uint32_t> searched;
-    for (std::uint32_t i = 0; i < manifest.scenarios.size(); ++i) {
-        if (manifest.scenarios[i].search_weight() > 0) {
-            searched.emplace(manifest.scenarios[i].name, i);
-        }
-    }
-    std::vector<SearchInput> inputs;
-    for (const CorpusEntry& entry : corpus) {
-        if (auto const scenario = searched.find(entry.scenario); scenario != searched.end()) {
-            inputs.push_back({scenario->second, entry.seed, entry.variation});
-        }
-    }
-    if (inputs.size() < corpus.size()) {
-        warn(
-            "skipping {} of {} runs of the corpus: this campaign does not "
-            "search their scenarios",
-            corpus.size() - inputs.size(), corpus.size());
-    }
-    return inputs;
-}
-
-// The number of the next chunk differs between shards and between attempts, so their seeds do.
 GuidedSearch::GuidedSearch(const reports::Manifest& manifest, const reports::Merge& before,
                            const SearchInputs& inputs, std::string corpus_path)
-    : manifest_{manifest},
-      executable_{inputs.executable},
+    : executable_{inputs.executable},
       corpus_path_{std::move(corpus_path)},
       chunks_{manifest, before},
-      searcher_{broker::fold64(broker::mix64(manifest.campaign_seed), chunks_.next_number()),
-                search_weights(manifest)},
       reach_{inputs.map, inputs.changed} {
-    searcher_.carry(inputs_of(inputs.corpus, manifest));
-    searcher_.aim_at(reach_.aims());
+    std::map<std::string_view, const reports::CampaignScenario*> searched;
+    for (const reports::CampaignScenario& one : manifest.scenarios) {
+        if (one.search_weight() > 0) {
+            searched.emplace(one.name, &one);
+        }
+    }
+    for (const CorpusEntry& entry : inputs.corpus) {
+        if (auto const scenario = searched.find(entry.scenario); scenario != searched.end()) {
+            carried_.emplace_back(scenario->second, entry);
+        }
+    }
+    if (carried_.size() < inputs.corpus.size()) {
+        warn("skipping {} of {} runs of the corpus: this campaign does not search their scenarios",
+             inputs.corpus.size() - carried_.size(), inputs.corpus.size());
+    }
 }
 
-void GuidedSearch::on_trial(const Searcher::Trial& trial, const Feedback& feedback,
-                            reports::SeedResult run) {
-    reach_.add(feedback);
-    searcher_.learn(trial, feedback, run.verdict == "pass");
-    run.variation = write_variation(trial.input.variation);
-    chunks_.add(run);
+GuidedSearch::Carried GuidedSearch::take_carried() {
+    Carried first = std::move(carried_.front());
+    carried_.pop_front();
+    return first;
 }
 
-void GuidedSearch::on_planned(std::size_t scenario, const Feedback& feedback,
+void GuidedSearch::on_carried(const Carried& carried, std::span<const std::uint64_t> new_blocks,
+                              reports::SeedResult run) {
+    if (reach_.add(new_blocks) && run.verdict == "pass") {
+        kept_.push_back(carried.entry);
+    }
+    run.variation = write_variation(carried.entry.variation);
+    chunks_.add(std::move(run));
+}
+
+void GuidedSearch::on_planned(const reports::CampaignScenario& scenario,
+                              std::span<const std::uint64_t> new_blocks,
                               const reports::SeedResult& run) {
-    reach_.add(feedback);
-    searcher_.learn({{static_cast<std::uint32_t>(scenario), run.seed}, Searcher::Origin::planned},
-                    feedback, run.verdict == "pass");
+    if (reach_.add(new_blocks) && run.verdict == "pass" && scenario.search_weight() > 0) {
+        kept_.push_back({scenario.name, run.seed, {}});
+    }
 }
 
 GuidedSearch::News GuidedSearch::take_news(std::int64_t elapsed_ns, Flush flush) {
@@ -178,11 +159,10 @@ GuidedSearch::News GuidedSearch::take_news(std::int64_t elapsed_ns, Flush flush)
 }
 
 void GuidedSearch::save_corpus() {
-    Corpus corpus;
-    for (SearchInput& input : searcher_.corpus()) {
-        corpus.push_back(
-            {manifest_.scenarios[input.scenario].name, input.seed, std::move(input.variation)});
-    }
+    constexpr std::size_t entries_max = 5000;  // about a minute of runs
+    Corpus corpus{kept_.rbegin(), kept_.rend()};
+    corpus.append_range(carried_ | std::views::transform(&Carried::entry));
+    corpus.resize(std::min(corpus.size(), entries_max));
     auto const written = write_file(corpus_path_, write_corpus(corpus));
     if (!written && !std::exchange(has_warned_, true)) {
         warn("cannot write {}: {}", corpus_path_, written.error());

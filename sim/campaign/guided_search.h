@@ -1,28 +1,27 @@
-// GuidedSearch: the search of one shard, beside its plan of chunks.
+// GuidedSearch: the coverage and the corpus of one shard, beside its plan of chunks.
 //
-// The driver asks it for trials, and tells it the feedback of every run, also of planned ones. It
-// keeps the shard's corpus file current, and has result lines for the driver to write.
+// The driver takes the runs of earlier corpora from it, and tells it the new blocks of every run.
+// It keeps the shard's corpus file current, and has result lines for the driver to write.
 #pragma once
 
 #include "reports/results/merge.h"
 #include "reports/results/reached_code.h"
 #include "sim/coverage/changed_lines.h"
 #include "sim/search/corpus_file.h"
-#include "sim/search/feedback.h"
-#include "sim/search/searcher.h"
 
 #include <cstdint>
+#include <deque>
 #include <map>
 #include <set>
+#include <span>
 #include <string>
-#include <unistd.h>
 #include <unordered_map>
 #include <utility>
 #include <vector>
 
 namespace brokersim {
 
-// SearchChunks: collects the runs of a guided search in chunks, so that result files, `merge` and
+// SearchChunks: collects the runs of a corpus in chunks, so that result files, `merge` and
 // the reports treat them like all others.
 //
 // A chunk holds runs of one scenario, and gets its number when it is closed: the shard's next one
@@ -71,17 +70,14 @@ public:
 
     /// The lines that count, without times.
     [[nodiscard]] const reports::ReachedCode& code() const { return code_; }
-    /// The blocks at which a search should aim: those of the changed lines, and of the lines before
-    /// them in their functions, by which a run may come to them.
-    [[nodiscard]] const std::set<std::uint64_t>& aims() const { return aims_; }
 
-    void add(const Feedback& feedback);
+    /// Returns whether these blocks have a line that no run had reached.
+    bool add(std::span<const std::uint64_t> blocks);
     /// The lines that runs have first reached since the last call.
     [[nodiscard]] std::vector<reports::FileAndLine> take_new();
 
 private:
     reports::ReachedCode code_;
-    std::set<std::uint64_t> aims_;
     /// The lines of each block that has not run yet.
     std::unordered_map<std::uint64_t, std::vector<reports::FileAndLine>> awaited_;
     std::set<reports::FileAndLine> reached_;
@@ -96,12 +92,6 @@ struct SearchInputs {
     Corpus corpus;
 };
 
-/// For a Searcher: the weight of each scenario of the manifest, or 0 if it is not to be searched.
-[[nodiscard]] std::vector<std::uint64_t> search_weights(const reports::Manifest& manifest);
-/// The entries whose scenarios are searched in this campaign. Prints how many others there are.
-[[nodiscard]] std::vector<SearchInput> inputs_of(const Corpus& corpus,
-                                                 const reports::Manifest& manifest);
-
 class GuidedSearch {
 public:
     /// before: the results of earlier attempts. The manifest must outlive this object.
@@ -109,10 +99,17 @@ public:
                  const SearchInputs& inputs, std::string corpus_path);
 
     [[nodiscard]] const std::string& executable() const { return executable_; }
-    [[nodiscard]] Searcher::Trial next() { return searcher_.next(); }
-    /// feedback: empty if the run has ended its worker.
-    void on_trial(const Searcher::Trial& trial, const Feedback& feedback, reports::SeedResult run);
-    void on_planned(std::size_t scenario, const Feedback& feedback, const reports::SeedResult& run);
+    /// A run of an earlier corpus.
+    struct Carried {
+        const reports::CampaignScenario* scenario;
+        CorpusEntry entry;
+    };
+    [[nodiscard]] bool has_carried() const { return !carried_.empty(); }
+    [[nodiscard]] Carried take_carried();
+    void on_carried(const Carried& carried, std::span<const std::uint64_t> new_blocks,
+                    reports::SeedResult run);
+    void on_planned(const reports::CampaignScenario& scenario,
+                    std::span<const std::uint64_t> new_blocks, const reports::SeedResult& run);
 
     struct News {
         std::vector<ClosedChunk> chunks;
@@ -126,11 +123,11 @@ public:
 private:
     void save_corpus();
 
-    const reports::Manifest& manifest_;
     std::string executable_;
     std::string corpus_path_;
     SearchChunks chunks_;
-    Searcher searcher_;
+    std::deque<Carried> carried_;
+    Corpus kept_;  // in the order in which they ran
     ReachTracker reach_;
     std::optional<std::int64_t> flushed_ns_;
     bool has_warned_ = false;

@@ -197,11 +197,11 @@ std::string obstacle_to_search(const reports::Manifest& manifest) {
     if (manifest.seeds > 0) {
         return "a guided search ends with its --budget, so it takes no --seeds";
     }
-    return std::ranges::all_of(search_weights(manifest), [](auto weight) { return weight == 0; })
+    return std::ranges::none_of(manifest.scenarios, &reports::CampaignScenario::search_weight)
                ? "no scenario must pass, so there is none to search"
                : "";
 }
-/// Decides whether the campaign searches by feedback, and gathers what that needs. A resumed
+/// Decides whether the campaign is guided, and gathers what that needs. A resumed
 /// campaign goes on as it began, unless --search says otherwise.
 void prepare_search(const CampaignOptions& options, PreparedCampaign& campaign) {
     reports::Manifest& manifest = campaign.manifest;
@@ -336,7 +336,7 @@ void show_plan(const PreparedCampaign& campaign) {
     }
     std::optional<std::uint64_t> const chunks = plan.chunks_of(0, 1);
     std::size_t const done = campaign.before.chunks().size();
-    say(manifest.is_guided ? "a guided search gets half of the time, and later nine tenths\n" : "");
+    say(manifest.is_guided ? "the workers report their coverage\n" : "");
     say("{} scenarios, {}{}\n", manifest.scenarios.size(),
         chunks ? fmt::format("{} chunks of at most {} seeds", *chunks, reports::seeds_per_chunk)
                : std::string{"as many seeds as the time allows"},

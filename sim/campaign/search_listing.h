@@ -1,4 +1,4 @@
-// Plays the runs of a search in this process, and prints them as a run list
+// Plays random seeds by the weights of a campaign in this process, and prints them as a run list
 // (sim/search/run_list.h) for `mutants run --search` and `./dev yardstick`.
 #pragma once
 
@@ -6,7 +6,7 @@
 
 namespace brokersim {
 
-/// Uses the scenarios that draw faults, and the search, corpus, budget and seed of the options.
+/// Uses the scenarios that draw faults, and the budget and seed of the options.
 void list_search(CampaignOptions options);
 
 }  // namespace brokersim

@@ -267,12 +267,6 @@ void ChunkOrder::charge(const ChunkPlan& plan, std::int64_t spent_ns) {
     (plan.of_swarm ? swarms_ns_ : others_ns_) += spent_ns;
 }
 
-bool ChunkOrder::is_turn_of_search() const {
-    constexpr std::int64_t later_ratio = 9;
-    std::int64_t const ratio = cursor_ < plan_.opening_end() ? 1 : later_ratio;
-    return search_ns_ < ratio * (swarms_ns_ + others_ns_);
-}
-
 std::optional<ChunkPlan> ChunkOrder::seek(Among among) {
     std::uint64_t& cursor = among == Among::swarms ? swarm_cursor_ : cursor_;
     for (; cursor < plan_.end().value_or(UINT64_MAX); cursor += plan_.manifest().shards) {

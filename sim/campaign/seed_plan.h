@@ -129,9 +129,8 @@ public:
     /// Adds a worker's time on this chunk to one of two totals: swarm scenarios, or all others.
     void charge(const ChunkPlan& plan, std::int64_t spent_ns);
 
-    // A guided search shares the time with the plan. It has half until every scenario has had its
-    // opening chunks, and then nine tenths. It counts as a swarm.
-    [[nodiscard]] bool is_turn_of_search() const;
+    // The runs of a corpus have half of the time, and count as a swarm.
+    [[nodiscard]] bool is_turn_of_search() const { return search_ns_ <= swarms_ns_ + others_ns_; }
     void charge_search(std::int64_t spent_ns) { search_ns_ += spent_ns; }
 
 private:

@@ -131,7 +131,7 @@ void add_campaign_command(CommandLine& line) {
     add_count(command, "--seeds", campaign.seeds, 1'000'000'000'000, "total number of seeds");
     command
         .add_option("--search", campaign.search,
-                    "guided: vary the runs that reach rare code; random: only draw seeds "
+                    "guided: also report the code that no run reached, and keep a corpus "
                     "(default: random, unless --corpus or --since is given)")
         ->check(CLI::IsMember({"guided", "random"}));
     command
@@ -139,7 +139,8 @@ void add_campaign_command(CommandLine& line) {
                     "begin with the corpus of this campaign folder or file; may be repeated")
         ->allow_extra_args(false);
     command.add_option("--since", campaign.since,
-                       "aim at the lines of the broker that differ from this commit");
+                       "list the lines of the broker that differ from this commit, and that no "
+                       "run reached");
     add_seed(command, campaign.seed, "seed of the campaign (default: a new one)");
     add_runner_options(command, campaign.runner, campaign.runner.limited());
     add_folder(command, "--out", campaign.out, "folder for the results");
@@ -230,8 +231,6 @@ void add_search_commands(CommandLine& line) {
         return ExitCode::ok;
     });
     command.add_option("scenario", search.selection.names);
-    command.add_option("--search", search.search)->required();
-    command.add_option("--corpus", search.corpus)->allow_extra_args(false);
     add_time(command, "--budget", search.budget_ns, "")->required();
     add_seed(command, search.seed, "")->required();
 }

@@ -1,8 +1,8 @@
 // The commands that every system has.
 #include "sim/command/command_line.h"
 #include "sim/command/commands.h"
+#include "sim/coverage/coverage.h"
 #include "sim/runner/worker.h"
-#include "sim/search/feedback.h"
 
 #include <functional>
 
@@ -19,11 +19,10 @@ void add_general_commands(CommandLine& line) {
     add_campaign_commands(line);
     add_check_command(line);
     add_scenario_commands(line);
-    auto const cover = [](const std::function<void(RunObserver*)>& play) {
-        static FeedbackRecorder recorder;
-        recorder.begin_run();
-        play(&recorder);
-        return write_feedback(recorder.end_run());
+    auto const cover = [](const std::function<void()>& play) {
+        begin_coverage();
+        play();
+        return take_new_blocks();
     };
     add_worker_command(line, has_coverage() ? Worker::Cover{cover} : nullptr);
 }

@@ -36,8 +36,8 @@ void add_mutants_commands(CommandLine& line) {
     CLI::Option* const search =
         run_app
             .add_option("--search", command.search,
-                        "random or guided: measure the processor time of this search over the "
-                        "library, in 5 campaigns")
+                        "measure the processor time of a search over the library, in 5 campaigns; "
+                        "both values play the same seeds")
             ->check(CLI::IsMember({"random", "guided"}))
             ->excludes(seeds, shrink, update);
     add_time(run_app, "--budget", command.budget_ns, "processor time of each search (default: 1m)")

@@ -27,7 +27,7 @@ constexpr std::uintptr_t return_distance = 4;
 /// Each array has room for a block at every place; only the pages in use take memory.
 struct Table {
     // By place: the return address, counted from the start of the code, over return_distance.
-    std::uint32_t* counts = nullptr;
+    bool* has_run = nullptr;   // since begin_coverage()
     Block* numbers = nullptr;  // the block's number plus 1; 0: it never ran
     // By block.
     std::uintptr_t* offsets = nullptr;
@@ -35,8 +35,6 @@ struct Table {
     // Since begin_coverage().
     Block* covered = nullptr;
     std::size_t covered_count = 0;
-    BlockLevel* levels = nullptr;
-    std::size_t level_count = 0;
 };
 Table table;  // NOLINT(cppcoreguidelines-avoid-non-const-global-variables)
 
@@ -56,20 +54,14 @@ void allocate(Item*& array, std::size_t count) {
     }
 }
 
-/// count: a power of 2.
-[[gnu::noinline]] void note_count(std::uintptr_t offset, std::uint32_t count) {
+[[gnu::noinline]] void note_first_run(std::uintptr_t offset) {
+    table.has_run[offset / return_distance] = true;
     Block& number = table.numbers[offset / return_distance];
     if (number == 0) {
         table.offsets[table.known] = offset;
         number = ++table.known;
     }
-    if (count == 1) {
-        table.covered[table.covered_count++] = number - 1;
-    }
-    auto const doublings = static_cast<std::uint32_t>(__builtin_ctz(count));
-    if (doublings % 2 == 0 && doublings / 2 < block_levels) {
-        table.levels[table.level_count++] = {number - 1, doublings / 2};
-    }
+    table.covered[table.covered_count++] = number - 1;
 }
 
 /// The offset at which the executable was loaded (ASLR).
@@ -123,44 +115,6 @@ bool ends_callback_call(std::uintptr_t offset) {
                    static_cast<std::int64_t>(callback - (begin_of_code() + begin)));
 }
 
-}  // namespace
-
-bool has_coverage() {
-#ifdef BROKERSIM_COVERAGE
-    return true;
-#else
-    return false;
-#endif
-}
-
-void begin_coverage() {
-    if (table.counts == nullptr) {
-        std::size_t const places = size_of_code() / return_distance + 1;
-        allocate(table.numbers, places);
-        allocate(table.offsets, places);
-        allocate(table.covered, places);
-        allocate(table.levels, places * block_levels);
-        allocate(table.counts, places);
-    }
-    for (std::size_t i = 0; i < table.covered_count; ++i) {
-        table.counts[table.offsets[table.covered[i]] / return_distance] = 0;
-    }
-    table.covered_count = 0;
-    table.level_count = 0;
-}
-
-std::span<const Block> covered_blocks() {
-    return {table.covered, table.covered_count};
-}
-
-std::span<const BlockLevel> reached_levels() {
-    return {table.levels, table.level_count};
-}
-
-std::uint32_t count_of(Block block) {
-    return table.counts[table.offsets[block] / return_distance];
-}
-
 void silence(Block block) {
     std::uintptr_t const end = table.offsets[block];
     if (!ends_callback_call(end)) {
@@ -174,6 +128,43 @@ void silence(Block block) {
         __builtin___clear_cache(code + begin, code + end);
         mprotect(code + page, end - page, PROT_READ | PROT_EXEC);
     }
+}
+
+}  // namespace
+
+bool has_coverage() {
+#ifdef BROKERSIM_COVERAGE
+    return true;
+#else
+    return false;
+#endif
+}
+
+void begin_coverage() {
+    if (table.has_run == nullptr) {
+        std::size_t const places = size_of_code() / return_distance + 1;
+        allocate(table.numbers, places);
+        allocate(table.offsets, places);
+        allocate(table.covered, places);
+        allocate(table.has_run, places);
+    }
+    for (std::size_t i = 0; i < table.covered_count; ++i) {
+        table.has_run[table.offsets[table.covered[i]] / return_distance] = false;
+    }
+    table.covered_count = 0;
+}
+
+std::span<const Block> covered_blocks() {
+    return {table.covered, table.covered_count};
+}
+
+std::vector<std::uint64_t> take_new_blocks() {
+    std::vector<std::uint64_t> addresses;
+    for (Block const block : covered_blocks()) {
+        addresses.push_back(address_of(block));
+        silence(block);
+    }
+    return addresses;
 }
 
 std::uint64_t address_of(Block block) {
@@ -194,13 +185,12 @@ std::vector<std::uint64_t> all_block_addresses() {
 
 void __sanitizer_cov_trace_pc() {
     using brokersim::table;
-    if (table.counts != nullptr) [[likely]] {
+    if (table.has_run != nullptr) [[likely]] {
         std::uintptr_t const offset =
             reinterpret_cast<std::uintptr_t>(__builtin_return_address(0)) -
             brokersim::begin_of_code();
-        std::uint32_t const before = table.counts[offset / brokersim::return_distance]++;
-        if ((before & (before + 1)) == 0 && before < UINT16_MAX) [[unlikely]] {
-            brokersim::note_count(offset, before + 1);
+        if (!table.has_run[offset / brokersim::return_distance]) [[unlikely]] {
+            brokersim::note_first_run(offset);
         }
     }
 }

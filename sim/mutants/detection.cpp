@@ -11,7 +11,6 @@
 #include "sim/process/own_executable.h"
 #include "sim/process/print.h"
 #include "sim/process/subprocess.h"
-#include "sim/search/feedback.h"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -92,13 +91,12 @@ std::vector<ListedRuns> lists_for(const MutantsCommand& command) {
     if (!lists.empty()) {
         return lists;
     }
-    std::string const executable =
-        command.search == "guided" ? search_executable() : own_executable();
+    std::string const executable = own_executable();
     for (std::uint64_t i = 0; i < command.campaigns.value_or(searches_usual); ++i) {
-        Program search{executable,
-                       {executable, "search", "--search", command.search, "--budget",
-                        fmt::format("{}ms", command.budget_ns / 1'000'000), "--seed",
-                        fmt::format("{:#x}", campaign_seed(command.seed, i))}};
+        Program search{
+            executable,
+            {executable, "search", "--budget", fmt::format("{}ms", command.budget_ns / 1'000'000),
+             "--seed", fmt::format("{:#x}", campaign_seed(command.seed, i))}};
         if (!command.scenario.empty()) {
             search.words.push_back(command.scenario);
         }
@@ -127,10 +125,8 @@ bool reaches_patch(std::span<ListedRuns> lists, const PatchFile& patch) {
                 .path = run->path, .seed = run->seed, .executable = executable};
             SeedOutcome const outcome = runner.play(request);
             require_result(request, outcome);
-            if (std::ranges::any_of(read_feedback(outcome.feedback).sightings,
-                                    [&](const Sighting& each) {
-                                        return blocks.contains(each.feature.address());
-                                    })) {
+            if (std::ranges::any_of(outcome.new_blocks,
+                                    [&](std::uint64_t each) { return blocks.contains(each); })) {
                 return true;
             }
         }

@@ -30,7 +30,7 @@ struct MutantsCommand {
     bool json = false;
     std::string out = "runs/mutants";
     // With either of these, the command measures processor time instead of seeds .
-    std::string search;                  // "random" or "guided"
+    std::string search;                  // if not empty, it measures a search
     std::vector<std::string> run_lists;  // files, one for each campaign
     std::int64_t budget_ns = 0;          // of each search
 

@@ -72,7 +72,7 @@ void members(StoredMembers& json, SeedOutcome& outcome) {
     json.sparse_list("values", outcome.details.values);
     json.sparse("report", outcome.report);
     json.sparse("text", outcome.text);
-    json.sparse("feedback", outcome.feedback);
+    json.sparse("new_blocks", outcome.new_blocks);
     json.sparse("bundle_error", outcome.bundle_error);
 }
 

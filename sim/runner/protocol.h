@@ -88,7 +88,8 @@ struct SeedOutcome {
     std::string report = {};     // the full one
     std::string text = {};       // the verdict; unless it is a pass, with the commands that show it
     std::string history = {};
-    std::string feedback = {};      // of a worker with coverage: sim/search/feedback.h
+    /// Of a worker with coverage: the addresses of the blocks that it ran for the first time.
+    std::vector<std::uint64_t> new_blocks = {};
     std::string bundle_error = {};  // why the bundle could not be written
 
     /// Whether the machine has kept the run from a result.

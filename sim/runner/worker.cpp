@@ -250,21 +250,20 @@ std::string Worker::serve(const std::string& line) {
     options.history_json = request.wanted.history ? &history : nullptr;
     options.plan = request.is_bundle ? recorded_.recorded_plan() : nullptr;
     RunResult run;
-    auto const play = [&](RunObserver* observer) {
-        options.observer = observer;
+    auto const play = [&] {
         // A recorded run that had the time to end gets it again, however slow this machine is.
         run = request.is_bundle && !recorded_.is_unseen()
                   ? run_subject(recorded_, options)
                   : run_timed(scenario, request.seed, options, request.cpu_limit_ns);
     };
-    std::string feedback;
+    std::vector<std::uint64_t> new_blocks;
     if (cover_) {
-        feedback = cover_(play);
+        new_blocks = cover_(play);
     } else {
-        play(nullptr);
+        play();
     }
     SeedOutcome outcome = outcome_of(request, scenario, run);
-    outcome.feedback = std::move(feedback);
+    outcome.new_blocks = std::move(new_blocks);
     outcome.history = std::move(history);
     return encode(outcome);
 }

@@ -25,8 +25,8 @@ SeedOutcome outcome_of(const SeedRequest& request, const Scenario& scenario, con
 
 class Worker {
 public:
-    /// Plays a run with an observer of its coverage, and returns the feedback as text.
-    using Cover = std::function<std::string(const std::function<void(RunObserver*)>& play)>;
+    /// Plays a run, and returns the blocks that no earlier run of this process has reached.
+    using Cover = std::function<std::vector<std::uint64_t>(const std::function<void()>& play)>;
     explicit Worker(Cover cover = {}) : cover_{std::move(cover)} {}
 
     /// Answers a line of the protocol.

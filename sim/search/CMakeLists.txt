@@ -1,3 +1,3 @@
 brokersim_library(brokersim_search brokersim::search
-    SOURCES corpus_file.cpp feedback.cpp searcher.cpp
+    SOURCES corpus_file.cpp
     LINK brokersim::runner brokersim::symbols)

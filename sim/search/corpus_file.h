@@ -1,9 +1,9 @@
-// A corpus file: the runs that a guided search has kept, those with the rarest features first.
+// A corpus file: the runs of a guided campaign that reached new code, the latest first.
 //
 //   {"format":"brokersim-corpus/1"}
 //   {"scenario":"quick-swarm","seed":"0x2a","variation":"future:2500000:9f3c"}
 //
-// It holds no features, because those belong to one build. A later search plays the runs again.
+// It holds no blocks, because those belong to one build. A later campaign plays the runs again.
 #pragma once
 
 #include "scenarios/src/format/variation.h"

@@ -19,7 +19,7 @@ namespace brokersim {
 struct ListedRun {
     std::int64_t cpu_ns = 0;
     std::uint64_t seed = 0;
-    std::string path;  // of the scenario, with its variation (varied_path())
+    std::string path;  // of the scenario
 };
 
 inline std::string write_listed_run(const ListedRun& run) {

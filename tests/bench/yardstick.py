@@ -50,8 +50,6 @@ Scores = dict[str, Score]
 def command_line() -> argparse.ArgumentParser:
     parser = argparse.ArgumentParser(prog="./dev yardstick", description=__doc__)
     parser.add_argument("build", type=pathlib.Path, help=argparse.SUPPRESS)
-    parser.add_argument("--search", choices=("random", "guided"), default="random")
-    parser.add_argument("--corpus", help="a campaign folder or a corpus for the guided search")
     parser.add_argument("--half", choices=("tuning", "report"), default="tuning",
                         help="tune with one half of each set, and report the other (default: "
                              "tuning)")
@@ -84,11 +82,9 @@ class Search:
     """The runs of one search, in slices."""
 
     def __init__(self, options: argparse.Namespace):
-        program = "brokersim-search" if options.search == "guided" else "brokersim"
         lines = subprocess.run(
-            [options.build / "sim" / program, "search", "--search", options.search, "--budget",
-             f"{options.seconds}s", "--seed", str(seed_of(options)),
-             *([f"--corpus={options.corpus}"] if options.corpus else [])],
+            [options.build / "sim/brokersim", "search", "--budget", f"{options.seconds}s", "--seed",
+             str(seed_of(options))],
             stdout=subprocess.PIPE, text=True, check=True).stdout.splitlines()
         self.ends = [int(line.split()[0]) / 1e9 for line in lines]
         self.runs = [line.split(maxsplit=1)[1] for line in lines]

@@ -53,8 +53,7 @@ def test_findings_of_four_shards_replay_from_their_bundles_alone(tmp_path):
         while killed.poll() is None and not list(parts[0].glob("corpus-*.jsonl")):
             time.sleep(0.05)
         killed.send_signal(signal.SIGKILL)
-    resumed = run("campaign", "--resume", "-q", "--budget", "2m", "--fail-fast", "-j", 1,
-                  "--out", parts[0])
+    resumed = run("campaign", "--resume", "-q", "--budget", "1s", "-j", 1, "--out", parts[0])
     assert resumed.returncode == 1
     for i in (1, 2, 3):
         done = campaign(parts[i], *words(i, "2m"), "--fail-fast", scenarios=[scenario])

@@ -7,7 +7,6 @@
 // A sound run that does not pass prints only: 0 sound SCENARIO SEED VERDICT CPU_NS
 // CPU_NS is that of the run in its list (sim/search/run_list.h), else 0.
 #include "broker_core/base/hash.h"
-#include "files/varied_path.h"
 #include "scenarios/parser.h"
 #include "scenarios/src/load/scenario_cache.h"
 #include "sim/run.h"
@@ -63,7 +62,7 @@ public:
     // NOLINTNEXTLINE(bugprone-exception-escape)
     void play(const brokersim::Scenario& scenario, std::uint64_t seed,
               std::int64_t cpu_ns = 0) noexcept {
-        name_ = brokersim::varied_path(scenario.name, write_variation(scenario.run.variation));
+        name_ = scenario.name;
         cpu_ns_ = cpu_ns;
         watch_due_mutations();
         std::clock_t const began = std::clock();

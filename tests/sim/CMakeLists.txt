@@ -38,7 +38,6 @@ brokersim_test(test_workers SIM_HEADERS
     SOURCES process/workers_test.cpp process/process_clock_test.cpp process/subprocess_test.cpp
             process/watchdog_test.cpp process/worker_count_test.cpp campaign/chunk_order_test.cpp
             campaign/search_results_test.cpp coverage/changed_lines_test.cpp
-            search/searcher_test.cpp
             ${PROJECT_SOURCE_DIR}/sim/command/planted.cpp
     LINK tested_sim)
 

@@ -1,4 +1,5 @@
-// Variation: the steps by which a guided search derives a run from the run of a seed.
+// Variation: the steps by which a run differs from that of its seed. Stored corpora and findings
+// have them.
 //
 // A step is only a kind, a moment and a seed; draw/vary.h says what it does to a run. Its text is
 // KIND:MICROSECONDS:SEED with a hexadecimal seed, and steps are joined by "+".

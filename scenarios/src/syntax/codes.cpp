@@ -178,7 +178,7 @@ constexpr std::array table = {
             "target or event of a group needs a member in every run.",
             R"x("target": "coordinator(biling)")x", R"x("target": "coordinator(billing)")x"},
     CodeRow{"SCN235", "a variation that cannot be read",
-            "A guided search writes run.variation. Copy it whole from its command or its bundle.",
+            "A finding may have a run.variation. Copy it whole from its command or its bundle.",
             R"("variation": "future:2500000")", R"("variation": "future:2500000:9f3c")"},
     CodeRow{"SCN236", "a key, fault, target or event that the system cannot support",
             "A system other than the broker has one log and simple clients, and the simulator "

@@ -15,7 +15,7 @@ campaign:
     - if: $CI_PIPELINE_SOURCE == "schedule"
   cache: {key: brokersim-night, paths: [runs/previous], policy: pull}
   script:
-    - if [ "$CI_NODE_INDEX" = 4 ]; then corpus=runs/previous; fi  # this part searches by feedback
+    - if [ "$CI_NODE_INDEX" = 4 ]; then corpus=runs/previous; fi  # this part tracks coverage
     - >-
       ./dev fast campaign --budget 2h --all-canaries --seed "$CI_PIPELINE_ID"
       ${corpus:+--corpus "$corpus"} --out "runs/part-$CI_NODE_INDEX"

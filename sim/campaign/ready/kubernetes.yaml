@@ -32,7 +32,7 @@ spec:
         - name: brokersim
           image: registry.example.com/brokersim
           command: [sh, -c]
-          args:  # every fourth pod searches by feedback, from the previous night's corpus
+          args:  # every fourth pod tracks coverage, with the previous night's corpus
             - |
               case $JOB_COMPLETION_INDEX in 3 | 7 | 11 | 15) set -- --corpus /runs/20251231 ;; esac
               exec brokersim campaign --budget 8h --seed 20260101 --shard-count 16 "$@" \

@@ -39,7 +39,7 @@ if [ -z "${SLURM_ARRAY_TASK_ID:-}" ]; then
 fi
 night=${NIGHT:-$SLURM_ARRAY_JOB_ID}
 search=()
-if ((SLURM_ARRAY_TASK_ID % 4 == 0)); then  # every fourth part searches by feedback
+if ((SLURM_ARRAY_TASK_ID % 4 == 0)); then  # every fourth part tracks coverage
     search=(--search guided ${PREVIOUS:+--corpus "$PREVIOUS"})
 fi
 exec "$brokersim" campaign --budget "$BUDGET" --seed "$night" "${search[@]}" \

@@ -26,10 +26,6 @@ std::string lines_of(const std::vector<ClosedChunk>& closed) {
     return text;
 }
 
-Feedback feedback_of_block(std::uint64_t address) {
-    return {.sightings = {{Feature::of_block(address, 0)}}};
-}
-
 }  // namespace
 
 TEST_CASE("search chunks: a failure is written at once, and no number repeats", "[sim]") {
@@ -74,9 +70,8 @@ TEST_CASE("reached code: a line counts for the shard that reached it first", "[s
     reports::Merge merge;
     for (std::uint64_t const block : {21U, 20U}) {
         ReachTracker tracker{map, {{"a.cpp", {3}}}};
-        CHECK(tracker.aims() == std::set<std::uint64_t>{10, 20, 21, 30});
-        tracker.add(feedback_of_block(10));
-        tracker.add(feedback_of_block(block));
+        CHECK(tracker.add({{10, block}}));
+        CHECK_FALSE(tracker.add({{20, 21}}));
         merge.add_file("results", code_line(tracker.code()) + "\n" +
                                       reports::reached_line(static_cast<std::int64_t>(block),
                                                             tracker.take_new()));

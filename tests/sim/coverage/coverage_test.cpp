@@ -19,6 +19,14 @@ volatile int steps = 0;
     }
 }
 
+[[gnu::noinline]] void choose_once(bool second) {
+    if (second) {
+        steps = steps + 3;
+    } else {
+        steps = steps / 5;
+    }
+}
+
 std::set<Block> blocks_of(bool second) {
     begin_coverage();
     choose(second);
@@ -44,26 +52,19 @@ TEST_CASE("coverage: each branch is a block of its own, known by its address", "
     CHECK(std::ranges::includes(all_block_addresses(), addresses));
 }
 
-TEST_CASE("coverage: a block reaches a level with each power of 4, until it is silenced", "[sim]") {
-    std::set<Block> const others = blocks_of(false);
-    std::set<Block> const own = blocks_of(true);
-    Block const block =
-        *std::ranges::find_if(own, [&](Block each) { return !others.contains(each); });
-    auto const levels_after = [block](int times) {
+TEST_CASE("coverage: a block is new only once, and still runs afterwards", "[sim]") {
+    auto const new_blocks = [](bool second) {
         begin_coverage();
-        for (int i = 0; i < times; ++i) {
-            choose(true);
-        }
-        return std::ranges::count(reached_levels(), block, &BlockLevel::block);
+        choose_once(second);
+        return take_new_blocks().size();
     };
-    CHECK(levels_after(15) == 2);
-    CHECK(levels_after(16) == 3);
-    CHECK(count_of(block) == 16);
-
-    silence(block);
+    CHECK(new_blocks(false) > 0);
+    (void)new_blocks(false);  // the blocks behind the first call of take_new_blocks()
+    CHECK(new_blocks(false) == 0);
+    CHECK(new_blocks(true) > 0);
     int const before = steps;
-    CHECK(levels_after(16) == 0);
-    CHECK(steps == before + 32);
+    CHECK(new_blocks(true) == 0);
+    CHECK(steps == before + 3);
 }
 
 }  // namespace brokersim
