@@ -130,7 +130,7 @@ public:
     void charge(const ChunkPlan& plan, std::int64_t spent_ns);
 
     // The runs of a corpus have half of the time, and count as a swarm.
-    [[nodiscard]] bool is_turn_of_search() const { return search_ns_ <= swarms_ns_ + others_ns_; }
+    [[nodiscard]] bool is_turn_of_search() const { return search_ns_ < swarms_ns_ + others_ns_; }
     void charge_search(std::int64_t spent_ns) { search_ns_ += spent_ns; }
 
 private:

@@ -213,8 +213,9 @@ def growth_is_bounded(brokersim):
                                  more=more) for seconds in (20, 200))
         rows.append((f"10 times as long, {name}", long / short, 11))
     # Each start reads the whole log, so only a fixed number of them can cost in proportion.
-    short, long = (sized_run(brokersim, seconds=seconds, messages=100 * seconds, partitions=2, more={
-        "faults": {"random": {"crash": {"every": f"{seconds * 50}ms", "for": "300ms"}}}})
+    short, long = (
+        sized_run(brokersim, seconds=seconds, messages=100 * seconds, partitions=2, more={
+            "faults": {"random": {"crash": {"every": f"{seconds * 50}ms", "for": "300ms"}}}})
         for seconds in (20, 200))
     rows.append(("10 times as long, with 20 crashes in each", long / short, 11))
     for name, more in WIDE_RUNS.items():

@@ -82,7 +82,7 @@ TEST_CASE("draw: a fixed set of seeds gives a fixed hash, for every compiler", "
         hash = broker::fold64(hash, broker::hash_text(print(draw_run(swarm, seed))));
     }
 
-    CHECK(fmt::format("{:016x}", hash) == "6df24159617f1115");
+    CHECK(fmt::format("{:016x}", hash) == "1287539ec5263bd6");
 }
 
 TEST_CASE("draw: a comment or an unrelated key changes no other draw", "[scenarios]") {

@@ -149,7 +149,7 @@ constexpr Key<RunSpec> run_rows[] = {
         .range(ms, 24 * hour).or_else("60s").omitted(Omit::from_hash),
     group<RunSpec, seed_keys>("seeds",
         "seeds of `run` without --seeds; the first ones of a campaign").omitted(Omit::from_hash),
-    key<RunSpec>("variation", text, "how the run differs from that of its seed, in a corpus or finding of release bd736569")
+    key<RunSpec>("variation", text, "how a stored run differs from that of its seed")
         .read_by(read_steps_of_variation).written_by(write_steps_of_variation),
 };
 

@@ -166,7 +166,7 @@ constexpr Key<WorkloadSpec> workload_rows[] = {
         "else clients use those of librdkafka").or_else("false"),
     key<&WorkloadSpec::sloppy, &RunConfig::sloppy>("sloppy", boolean,
         "whether producers and consumers send legal but unusual requests: batches with keys, "
-        "headers, or a wrong maximum timestamp, and fetches with fields that this broker may ignore")
+        "headers, or a wrong maximum timestamp, and fetches with fields that a broker may ignore")
         .or_else("false"),
     key<&WorkloadSpec::read_via, &RunConfig::read_via>("read_via", target,
         "the broker that consumers contact first, such as n2"),
