@@ -20,7 +20,7 @@ jobs:
       matrix:
         part: [1, 2, 3, 4]
         include:
-          - {part: 4, corpus: runs/previous}  # this part searches by feedback
+          - {part: 4, corpus: runs/previous}  # this part tracks coverage
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends git ca-certificates
       - uses: actions/checkout@v7
