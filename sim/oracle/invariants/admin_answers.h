@@ -27,7 +27,7 @@ public:
             return;
         }
         const AdminCall& call = calls_[e.request.call];
-        reading_ = Reading{e.node, e.request.call, {}};
+        interrupted_.push_back(std::exchange(reading_, Reading{e.node, e.request.call, {}}));
         if (call.move) {
             reading_->parts = {expect_move(e, *call.move)};
         }
@@ -55,7 +55,8 @@ public:
     }
 
     void on(const AdminRequestRead& e) {
-        Reading read = std::exchange(reading_, std::nullopt).value();
+        Reading read = std::exchange(reading_, std::move(interrupted_.back())).value();
+        interrupted_.pop_back();
         const AdminCall& call = calls_[read.call];
         if (call.move) {
             moves_.insert_or_assign(std::pair{read.node, read.call}, std::move(read.parts));
@@ -200,6 +201,8 @@ private:
 
     const std::deque<AdminCall>& calls_;  // by RequestTag::call
     std::optional<Reading> reading_;
+    /// A fault that one step triggers may resume another broker, which reads its requests at once.
+    std::vector<std::optional<Reading>> interrupted_;
     /// By node and call: what the broker had to answer when it read the move.
     std::map<std::pair<std::uint32_t, std::uint32_t>, std::vector<ExpectedPart>> moves_;
 };
