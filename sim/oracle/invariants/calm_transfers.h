@@ -125,6 +125,11 @@ private:
             if (e.broker.state() > broker::NodeState::handover || model_[partition].has_ended) {
                 return true;  // that broker no longer reads its messages
             }
+            if (const broker::Replica* const replica = e.broker.replica(partition);
+                (replica == nullptr || !replica->serving()) &&
+                std::ranges::contains(election.voters, member(e.node))) {
+                return true;  // a voter drops its messages until it has recovered its log
+            }
             auto const rests = [&](const auto& voter) { return election.at_rest.contains(voter); };
             bool const is_over =
                 election.on_the_way.empty() && std::ranges::all_of(election.voters, rests);
