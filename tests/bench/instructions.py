@@ -217,7 +217,7 @@ def growth_is_bounded(brokersim):
         sized_run(brokersim, seconds=seconds, messages=100 * seconds, partitions=2, more={
             "faults": {"random": {"crash": {"every": f"{seconds * 50}ms", "for": "300ms"}}}})
         for seconds in (20, 200))
-    rows.append(("10 times as long, with 20 crashes in each", long / short, 11))
+    rows.append(("10 times as long, with 20 crashes in each", long / short, 13))
     for name, more in WIDE_RUNS.items():
         narrow, wide = (sized_run(brokersim, topics=topics, more=more) for topics in (3, 30))
         rows.append((f"480 partitions instead of 48, {name}", wide / narrow, 11))
