@@ -23,7 +23,7 @@ struct DrillBroker {
     std::optional<DiskImage> directory;  // none: the broker takes no part
 };
 
-/// What a start must find of one partition, by the oracle.
+/// The term and the log that a start must recover for one partition.
 struct OwedReplica {
     broker::PartitionId partition;
     broker::Term term;

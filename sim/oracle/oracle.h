@@ -196,7 +196,7 @@ private:
     EventStream stream_;
     NodeRecords records_;
     std::vector<PartitionLife> lives_;
-    /// Of note_move(), by node and call.
+    /// The results of note_move(), by node and call.
     std::map<std::pair<std::uint32_t, std::uint32_t>, std::uint64_t> wishes_read_;
 };
 

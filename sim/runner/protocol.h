@@ -88,7 +88,7 @@ struct SeedOutcome {
     std::string report = {};     // the full one
     std::string text = {};       // the verdict; unless it is a pass, with the commands that show it
     std::string history = {};
-    /// Of a worker with coverage: the addresses of the blocks that it ran for the first time.
+    /// A worker with coverage lists the addresses of the blocks that it ran for the first time.
     std::vector<std::uint64_t> new_blocks = {};
     std::string bundle_error = {};  // why the bundle could not be written
 
