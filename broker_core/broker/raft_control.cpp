@@ -3,6 +3,7 @@
 #include "broker_core/broker/serving.h"
 
 #include <algorithm>
+#include <utility>
 
 namespace broker {
 
@@ -60,19 +61,18 @@ void Serving::maybe_transfer_when_full(Time now) {
 }
 
 void Serving::maybe_hand_back(Time now) {
-    if (led_term_ != raft_.term()) {
-        led_term_ = raft_.term();
+    bool const is_new_term = std::exchange(led_term_, raft_.term()) != raft_.term();
+    if (is_new_term) {
         hand_back_->begin(now);
     }
-    const std::vector<Member>& voters = raft_.configuration().voters;
-    if (!std::ranges::equal(voters, voter_ids_, {}, &Member::id)) {
-        voter_ids_ = raft::ids_of(voters);
+    LogIndex const changed = raft_.membership().changed_at();
+    if (std::exchange(preferred_since_, changed) != changed || is_new_term) {
+        const std::vector<Member>& voters = raft_.configuration().voters;
+        preferred_ = *std::ranges::find(
+            voters, env_.topics.preferred(env_.partition, raft::ids_of(voters)), &Member::id);
     }
-    BrokerId const preferred = env_.topics.preferred(env_.partition, voter_ids_);
-    auto const at = std::find_if(voters.begin(), voters.end(),
-                                 [&](const Member& voter) { return voter.id == preferred; });
-    if (hand_back_->is_due(now, raft_.leadership().could_lead(*at)) &&
-        transfer_leadership(now, preferred)) {
+    if (hand_back_->is_due(now, raft_.leadership().could_lead(preferred_)) &&
+        transfer_leadership(now, preferred_.id)) {
         hand_back_->handed_over(now);
         env_.probes.reached(Probe::leadership_returned);
     }

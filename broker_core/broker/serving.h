@@ -255,8 +255,9 @@ private:
     OldestBatch oldest_batch_;
 
     // raft_control.cpp
-    Term led_term_;                    // the last leadership that hand_back_ knows of
-    std::vector<BrokerId> voter_ids_;  // kept, because each step of a leader needs them
+    Term led_term_;             // the last leadership that hand_back_ knows of
+    Member preferred_;          // kept, because each step of a leader needs it
+    LogIndex preferred_since_;  // the configuration that it belongs to
 };
 
 }  // namespace broker
