@@ -206,14 +206,16 @@ bool FaultEngine::try_armed(std::uint32_t element, std::uint32_t host) {
         io_count(armed, reach_->cluster, host) < state.io_before[host] + armed.nth) {
         return false;
     }
+    if (lacks_member(state.element, reach_->members)) {
+        return false;
+    }
     // Resolve the fault's target again on each attempt, because roles change. The target `one`
     // accepts any broker that has the awaited work in flight.
     const Target& target = state.element.target;
     std::vector<std::uint32_t> hosts = target.kind == TargetKind::one || names_members(target)
                                            ? std::vector{host}
                                            : finder(state.random, state.source).hosts(target);
-    if (std::ranges::find(hosts, host) == hosts.end() ||
-        lacks_member(state.element, reach_->members)) {
+    if (!std::ranges::contains(hosts, host)) {
         return false;
     }
     if (state.element.kind->target != TargetUse::none && !names_members(target)) {

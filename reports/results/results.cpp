@@ -76,7 +76,7 @@ std::string typed_line(std::string_view type, const Json& members) {
 Json counts_json(const CheckCounts& counts) {
     Json by_id = Json::object();
     for (const CheckCount& one : counts) {
-        by_id[one.id] = one.times;
+        by_id.get_ref<Json::object_t&>().emplace_back(one.id, one.times);  // [] would search
     }
     return by_id;
 }

@@ -253,8 +253,9 @@ void DiskLies::on_exposed_write(std::uint64_t synced_write) {
 void DiskLies::corrected(std::uint32_t inode, std::uint64_t offset, ByteSpan data) {
     for (Lie& lie : told_) {
         Range const shared = common(lie.offset, lie.before.size(), offset, data.size());
-        for (std::uint64_t at = shared.begin; lie.inode == inode && at < shared.end; ++at) {
-            lie.before[at - lie.offset] = data[at - offset];
+        if (lie.inode == inode && shared.begin < shared.end) {
+            std::ranges::copy(data.subspan(shared.begin - offset, shared.end - shared.begin),
+                              &lie.before[shared.begin - lie.offset]);
         }
     }
 }

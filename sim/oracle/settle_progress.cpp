@@ -102,17 +102,20 @@ void SettleProgress::look_at_disk(const Host& host) {
 void SettleProgress::look_at_replica(const Host& host, const broker::Replica& replica) {
     PartitionId const partition = replica.partition();
     const broker::raft::Log& log = replica.raft().log();
-    LogIndex& own = work_.try_emplace({partition, host.number}, log.last_index()).first->second;
+    LogWork& own = work_.try_emplace({partition, host.number}, log.last_index()).first->second;
     // Members of groups commit offsets without end, and G4 has its own deadline.
-    for (LogIndex index = log.last_index(); index > std::max(own, log.start()) &&
-                                            partition.value() != oracle_.config.offsets_partition;
-         index = index.previous()) {
-        own = log.at(index).control ? own : index;
+    if (std::pair const end{log.last_index(), log.last_term()};
+        std::exchange(own.searched, end) != end &&
+        partition.value() != oracle_.config.offsets_partition) {
+        for (LogIndex index = log.last_index(); index > std::max(own.end, log.start());
+             index = index.previous()) {
+            own.end = log.at(index).control ? own.end : index;
+        }
     }
     LogIndex work;
     for (auto one = work_.lower_bound({partition, 0});
          one != work_.end() && one->first.first == partition; ++one) {
-        work = std::max(work, one->second);
+        work = std::max(work, one->second.end);
     }
     note({Measure::stored, host.number, partition.value(), 0},
          std::min(oracle_.truth().stored_log(host.number, partition).last_index(), work).value());

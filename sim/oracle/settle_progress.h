@@ -45,6 +45,10 @@ private:
         std::uint64_t removed_files = 0;
         std::uint64_t bytes = 0;
     };
+    struct LogWork {
+        LogIndex end;  // that of the log at first sight, or its last batch of a client
+        std::pair<LogIndex, Term> searched = {};  // the last entry at the last look
+    };
     struct Transfer {
         std::uint64_t offset = 0;
         std::uint64_t restarts = 0;
@@ -58,8 +62,7 @@ private:
     std::map<Key, std::uint64_t> highest_;
     std::map<std::uint32_t, Start> starts_;                                // by host
     std::map<std::pair<std::uint32_t, PartitionId>, Transfer> transfers_;  // by follower
-    /// By partition and host: the end of its log at first sight, or its last batch of a client.
-    std::map<std::pair<PartitionId, std::uint32_t>, LogIndex> work_;
+    std::map<std::pair<PartitionId, std::uint32_t>, LogWork> work_;        // by partition and host
     bool are_clients_done_ = false;
     bool has_advanced_ = false;
 };

@@ -9,7 +9,7 @@
 #include "sim/oracle/oracle.h"
 
 #include <ranges>
-#include <sstream>
+#include <spanstream>
 
 namespace brokersim {
 namespace {
@@ -35,15 +35,17 @@ std::uint64_t stored_wish(std::string_view manifest, PartitionId partition) {
     return number;
 }
 
-/// Whether this line of a manifest is true by now. Other lines than these state nothing settled.
-bool is_settled(const Oracle& oracle, const Host& host, const std::string& line) {
-    std::istringstream words{line};
+/// Other lines of a manifest state nothing settled.
+bool is_claim(std::string_view line) {
+    return line.starts_with("held ") || line.starts_with("committed ") || line.starts_with("sole ");
+}
+
+/// Whether this claim is true by now.
+bool is_settled(const Oracle& oracle, const Host& host, std::string_view claim) {
+    std::ispanstream words{claim};
     std::string word;
     std::uint32_t partition = 0;
     words >> word >> partition;
-    if (word != "held" && word != "committed" && word != "sole") {
-        return true;
-    }
     const PartitionModel& model = oracle.model().partitions.at(partition);
     if (model.has_ended || model.committed.ends() || model.has_lost_entries()) {
         return true;
@@ -74,10 +76,11 @@ void Oracle::check_manifest(const Host& host, ByteSpan written) {
     }
     std::string_view const before = durable_manifest(host);
     for (auto const part : std::views::split(text, '\n')) {
-        std::string const line{std::from_range, part};
+        std::string_view const line{part};
         require(violations_, "R32.manifest",
-                before.contains('\n' + line + '\n') || is_settled(*this, host, line), host.number,
-                "writes \"{}\" into its manifest before that is settled", line);
+                !is_claim(line) || before.contains(fmt::format("\n{}\n", line)) ||
+                    is_settled(*this, host, line),
+                host.number, "writes \"{}\" into its manifest before that is settled", line);
     }
 }
 

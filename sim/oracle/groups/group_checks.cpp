@@ -181,12 +181,13 @@ void GroupChecks::on(const StepHandled& e) {
     }
     Broker& broker = brokers_[node - 1];
     // Most steps only replicate. Should one change a group, the next other step shows that.
-    if (now < broker.quiet_until && state.facts().empty() && state.coordinator() != nullptr &&
+    const broker::groups::Coordinator* const coordinator = state.coordinator();
+    bool const is_quiet = coordinator == nullptr ? !broker.view->term : now < broker.quiet_until;
+    if (is_quiet && state.facts().empty() &&
         (std::holds_alternative<broker::DatagramReceived>(e.cause) ||
          std::holds_alternative<broker::DiskDone>(e.cause))) {
         return;
     }
-    const broker::groups::Coordinator* const coordinator = state.coordinator();
     broker.quiet_until = coordinator == nullptr ? Time{}
                                                 : std::min(coordinator->next_deadline(),
                                                            coordinator->expiry().next_deadline());

@@ -27,6 +27,7 @@ EntryInfo read_entry(const EntryInfo& before, bool control, broker::ByteSpan pay
                     .clock_ms = before.clock_ms,
                     .log_start = before.log_start,
                     .control = control,
+                    .ends = before.ends,
                     .counts_records = before.counts_records};
     if (!control) {
         entry.batch_crc = field_at<std::uint32_t>(payload, 17);
@@ -41,7 +42,7 @@ EntryInfo read_entry(const EntryInfo& before, bool control, broker::ByteSpan pay
     auto const number = field_at<std::int64_t>(payload, 1);
     entry.clock_ms += kind == Control::clock ? number : 0;
     entry.log_start = std::max(entry.log_start, kind == Control::log_start ? number : 0);
-    entry.ends = kind == Control::deletion;
+    entry.ends = entry.ends || kind == Control::deletion;
     entry.counts_records = entry.counts_records || kind == Control::count_records;
     entry.end_offset += entry.counts_records ? 0 : 1;
     return entry;

@@ -27,7 +27,7 @@ struct EntryInfo {
     std::int16_t producer_epoch = 0;
 
     bool control = false;
-    bool ends = false;                   // the entry deletes the partition
+    bool ends = false;                   // so far: an entry deletes the partition
     bool counts_records = false;         // so far: control entries take no offset any more
     std::array<std::byte, 7> padding{};  // so that SharedLog can compare blocks as bytes
 

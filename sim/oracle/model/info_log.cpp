@@ -34,12 +34,6 @@ LogIndex InfoLog::index_of_batch(std::uint32_t batch_crc) const {
     return index;
 }
 
-bool InfoLog::ends() const {
-    bool found = false;
-    entries_.for_each([&](const EntryInfo& entry) { found = found || entry.ends; });
-    return found;
-}
-
 std::uint64_t InfoLog::records_between(std::int64_t start, std::int64_t end) const {
     std::int64_t sum = 0;
     std::int64_t base = origin_.end_offset;

@@ -49,8 +49,8 @@ public:
     [[nodiscard]] LogIndex first_since(Term term) const;
     /// The last batch with that checksum; 0: none. At the cost of the log.
     [[nodiscard]] LogIndex index_of_batch(std::uint32_t batch_crc) const;
-    /// Whether an entry deletes the partition; at the cost of the log.
-    [[nodiscard]] bool ends() const;
+    /// Whether an entry deletes the partition.
+    [[nodiscard]] bool ends() const { return last().ends; }
     /// The records at offsets from `start` to `end`, which is not included; at the cost of the log.
     [[nodiscard]] std::uint64_t records_between(std::int64_t start, std::int64_t end) const;
     /// The bytes of the batches up to `last` that have records from `start` on; at their cost.
