@@ -21,7 +21,7 @@ reports::FaultTally tally_of(const FaultCount& count);
 /// diagnosis, the explanation and the lanes stay the same; pictures show less.
 struct ExcerptOptions {
     std::string message;             // also keep the steps of this message: "PRODUCER/SEQUENCE"
-    std::size_t rows_min = 400'000;  // a story with fewer rows is kept whole
+    std::size_t rows_min = 150'000;  // a story with fewer rows is kept whole
 };
 
 /// What a bundle has recorded of a run, and would take further runs to find again.

@@ -38,8 +38,8 @@ public:
     Columns& add(std::string_view name, Value value) {
         broker::append_text(text_, "{}\"{}\":[", text_.empty() ? "" : ",", name);
         for (const Row& row : rows_) {
-            broker::append_text(text_, "{}{}", &row == rows_.data() ? "" : ",",
-                                std::invoke(value, row));
+            text_ += &row == rows_.data() ? "" : ",";
+            text_ += fmt::to_string(std::invoke(value, row));
         }
         text_ += ']';
         return *this;

@@ -39,7 +39,9 @@ private:
 /// The events whose changes count as causes, and whose state a page has.
 EventRange range_of_state(const reports::Timeline& timeline, const RunResult& result) {
     std::uint64_t const fail = result.verdict == RunVerdict::fail ? failed_at(result) : 0;
-    std::uint64_t const to = std::min(result.events, std::max(fail, state_before) + state_after);
+    bool const fits = result.events <= state_before + state_after;
+    std::uint64_t const to =
+        std::min(result.events, (fits || fail == 0 ? state_before : fail) + state_after);
     // What is found after the faults was mostly caused during them.
     std::uint64_t cause = fail;
     for (const reports::Moment& moment : timeline.moments) {
@@ -116,8 +118,7 @@ Investigation investigate(const Scenario& scenario, const reports::Timeline& tim
         }
     };
     Inspector inspector{{.lines = of_lines, .state = of_state, .on_step = take}};
-    EndAfter end{
-        std::max({of_state.to, of_log.to, purpose == bundle ? reports::event_marks_max : 0})};
+    EndAfter end{std::max(of_state.to, of_log.to)};
     found.marks = inspector.marks(
         run_once(scenario, result.seed,
                  inspector.attached(

@@ -419,8 +419,7 @@ class TestLongRun:
         scenario.write_text(json.dumps({
             "format": 1, "name": "long-run", "why": "A test.",
             "extends": os.path.relpath(base, scenario.parent.resolve()),
-            "cluster": {"disk": {"joins_syncs": False}},
-            "workload": {"messages": 8300, "rate": "1000/s"}}))
+            "workload": {"messages": 10_000, "rate": "1000/s"}}))
         page = report(tmp_path, "long", scenario, "--seed", "1")
         assert page.stat().st_size < 5_000_000
         events = re.search(r"\d+ events", page.read_text()).group()
