@@ -119,7 +119,8 @@ Comparison compare(const Subject& subject, const Marked& now) {
     std::string place =
         fmt::format("between events {} and {}", before + 1, before + Trace::checkpoint_every);
     // The marks of a long run end early.
-    if (std::uint64_t const event = now.marks.empty() ? 0 : first_difference(marks, now.marks);
+    if (std::uint64_t const event =
+            marks.empty() || now.marks.empty() ? 0 : first_difference(marks, now.marks);
         event > 0 && (event <= marks.size() || marks.size() == then.events)) {
         place = fmt::format("at event {}\n{}\n{}", event,
                             side("recorded", marks, event, now.result.origin_ns),

@@ -118,11 +118,14 @@ Investigation investigate(const Scenario& scenario, const reports::Timeline& tim
         }
     };
     Inspector inspector{{.lines = of_lines, .state = of_state, .on_step = take}};
-    EndAfter end{std::max(of_state.to, of_log.to)};
+    std::uint64_t const last = std::max(of_state.to, of_log.to);
+    EndAfter end{last};
     found.marks = inspector.marks(
         run_once(scenario, result.seed,
                  inspector.attached(
                      {.judge = false, .diagnose = false, .plan = &result.plan, .watch = &end})));
+    // The state after the next event includes the early end.
+    found.marks.resize(std::min<std::size_t>(found.marks.size(), last));
     found.states = purpose == explanation ? "" : history.packed();
     result.diagnosis.causes = causes.chain();
     return found;

@@ -300,6 +300,25 @@ def test_changed_source(tmp_path):
         assert "diverged between events" in unproved, "without trace.hash, only a range is known"
 
 
+def test_bundle_of_a_long_run_ends_soon_after_its_failure(tmp_path):
+    scenario = tmp_path / "early.json"
+    scenario.write_text(json.dumps({
+        "format": 1, "name": "early", "why": "A test.", "extends": "base-three-brokers",
+        "workload": {"messages": 4000, "rate": "100/s"},
+        "faults": {"script": [{"id": "all", "at": "1s", "do": "pause", "target": "all",
+                               "for": "2s"}]},
+        "run": {"virtual_time": "40s"}, "expect": {"max_ack_gap": "1s"}}))
+    assert run("run", scenario, "--seed", "1", "--out", tmp_path).returncode == 1
+    bundle = next(tmp_path.glob("*/*/repro.json")).parent
+    repro = json.loads((bundle / "repro.json").read_text())
+    assert (bundle / "trace.hash").stat().st_size // 16 < 10_000 < repro["events"] // 4
+    repro["checkpoints"][5] = "00000000000000ff"
+    (bundle / "repro.json").write_text(json.dumps({**repro, "source": "another",
+                                                   "trace_hash": "00000000000000ff"}))
+    assert "diverged between events 20481 and 24576" in run("replay", bundle).stderr, \
+        "the end of trace.hash is no difference"
+
+
 def test_replay_options():
     one = ("replay", "standard", "--seed", "1")
     plain = run(*one)
