@@ -49,7 +49,7 @@ struct PictureFocus {
 
 /// With more data than this a picture leaves out messages, so that the page of a long run stays
 /// below 5 MB. All disk writes and moments of the timeline stay.
-inline constexpr std::size_t picture_bytes_max = 2'800'000;
+inline constexpr std::size_t picture_bytes_max = 2'300'000;
 
 /// The picture as HTML. states: StateHistory::packed(); empty: it has no panel. still: fallback
 /// HTML for browsers that do not run scripts.
