@@ -70,7 +70,7 @@ struct NeededFaults {
 };
 
 /// One of the steps that led to a failure.
-struct Cause {
+struct CausalStep {
     std::uint64_t event = 0;
     std::int64_t time_ns = 0;
     std::string what;  // who handled what
@@ -119,7 +119,7 @@ struct Diagnosis {
     std::optional<GroupFocus> group{};
     Exhibit exhibit{};
     std::optional<NeededFaults> needed{};  // only on request
-    std::vector<Cause> causes{};           // only on request; in the order of time
+    std::vector<CausalStep> causes{};      // only on request; in the order of time
 };
 
 /// Sets the signature, and the fault that it names; nullptr: the failure needs none.

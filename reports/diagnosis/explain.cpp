@@ -296,7 +296,7 @@ std::string explain_text(const Timeline& timeline, const Diagnosis& diagnosis) {
     text += diagnosis.causes.empty()
                 ? ""
                 : "\nthe steps that led to it, the latest first, and what was rare in each\n";
-    for (const Cause& cause : diagnosis.causes | std::views::reverse) {
+    for (const CausalStep& cause : diagnosis.causes | std::views::reverse) {
         broker::append_text(text, "  {:>8}  {:>12}  {}\n", cause.event,
                             timeline.time_text(cause.time_ns), cause.what);
         for (const std::string& detail : cause.details) {

@@ -75,7 +75,7 @@ public:
                 }
             }
         }
-        for (const Cause& cause : focus.causes) {
+        for (const CausalStep& cause : focus.causes) {
             events_.emplace_back(cause.event, cause.time_ns);
         }
         std::ranges::sort(events_);
@@ -112,10 +112,10 @@ public:
                 .add("partition", &TracedMessage::partition)
                 .json(),
             has_all_messages(), faults_json(), groups_json(),
-            Columns<Cause>{focus_.causes}
-                .add("at", [this](const Cause& one) { return place(one.event); })
+            Columns<CausalStep>{focus_.causes}
+                .add("at", [this](const CausalStep& one) { return place(one.event); })
                 .add("text",
-                     [](const Cause& one) {
+                     [](const CausalStep& one) {
                          return json_quoted(fmt::format("{}{}{}", one.what,
                                                         one.details.empty() ? "" : "\n",
                                                         fmt::join(one.details, "\n")));

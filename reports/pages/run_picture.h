@@ -44,7 +44,7 @@ struct PictureFocus {
     std::string subject;                   // bundle, or scenario and seed, for the commands shown
     std::uint64_t opens_at = 0;            // if not 0, this event is selected at first
     std::uint32_t partition = 0;           // that is shown at first
-    std::span<const Cause> causes = {};
+    std::span<const CausalStep> causes = {};
 };
 
 /// With more data than this a picture leaves out messages, so that the page of a long run stays

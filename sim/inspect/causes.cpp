@@ -212,9 +212,10 @@ double CauseFinder::rarity(const Mark& mark) const {
            std::sqrt(static_cast<double>(counts_.at(mark.kind)));
 }
 
-reports::Cause CauseFinder::cause_of(const Marked& marked, const std::vector<Held>& overdue) const {
+reports::CausalStep CauseFinder::cause_of(const Marked& marked,
+                                          const std::vector<Held>& overdue) const {
     const Step& step = marked.step;
-    reports::Cause cause{step.event, origin_ns_ + step.time_ns, step.title(), {}};
+    reports::CausalStep cause{step.event, origin_ns_ + step.time_ns, step.title(), {}};
     std::vector<Mark> marks = marked.marks;
     std::ranges::stable_sort(marks, std::greater{},
                              [this](const Mark& one) { return rarity(one); });
@@ -257,7 +258,7 @@ reports::Cause CauseFinder::cause_of(const Marked& marked, const std::vector<Hel
     return cause;
 }
 
-std::vector<reports::Cause> CauseFinder::chain() const {
+std::vector<reports::CausalStep> CauseFinder::chain() const {
     std::map<std::uint64_t, Shared> chosen;  // by event
     std::set<std::uint64_t> told;            // kinds of marks
     auto const choose = [&](const Shared& one) {
@@ -298,7 +299,7 @@ std::vector<reports::Cause> CauseFinder::chain() const {
             choose(best.second);
         }
     }
-    std::vector<reports::Cause> causes;
+    std::vector<reports::CausalStep> causes;
     for (const Shared& one : chosen | std::views::values) {
         causes.push_back(cause_of(*one, stays));
     }

@@ -30,7 +30,7 @@ public:
     /// Takes the steps in their order, with their lines and changes.
     void add(Step&& step);
     /// Requires that the Inspector of the steps still exists.
-    [[nodiscard]] std::vector<reports::Cause> chain() const;
+    [[nodiscard]] std::vector<reports::CausalStep> chain() const;
 
 private:
     /// One thing that a step has reported or changed.
@@ -65,8 +65,8 @@ private:
     /// The values that have stayed far longer than any other of their kind, the worst first.
     [[nodiscard]] std::vector<Held> overdue() const;
     [[nodiscard]] double rarity(const Mark& mark) const;
-    [[nodiscard]] reports::Cause cause_of(const Marked& marked,
-                                          const std::vector<Held>& overdue) const;
+    [[nodiscard]] reports::CausalStep cause_of(const Marked& marked,
+                                               const std::vector<Held>& overdue) const;
 
     std::uint64_t failing_event_;
     std::int64_t origin_ns_;

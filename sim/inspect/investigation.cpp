@@ -134,7 +134,7 @@ Investigation investigate(const Scenario& scenario, const reports::Timeline& tim
 std::string investigation_json(const Investigation& found, const RunResult& result,
                                const std::string& source) {
     Json causes = Json::array();
-    for (const reports::Cause& cause : result.diagnosis.causes) {
+    for (const reports::CausalStep& cause : result.diagnosis.causes) {
         causes.push_back({{"event", cause.event},
                           {"virtual_ns", cause.time_ns},
                           {"what", cause.what},
