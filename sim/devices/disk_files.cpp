@@ -93,13 +93,7 @@ void DiskFiles::keep_named() {
         }
     }
     for (const auto& [name, inode] : names()) {
-        const FileBytes& durable = contents_.at(inode).durable;
-        if (durable.written.is_spilled()) {  // loading all spilled files would fill the memory
-            watcher_.survived(node_, inode, name, durable.part(0, durable.written.size()),
-                              durable.size);
-        } else {
-            watcher_.survived(node_, inode, name, durable.written.span(), durable.size);
-        }
+        watcher_.survived(node_, inode, name, contents_.at(inode).durable);
     }
     watcher_.survivors_told(node_);
 }

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "broker_core/base/bytes.h"
+#include "sim/devices/disk_file.h"
 
 #include <cstdint>
 #include <string_view>
@@ -30,10 +31,9 @@ public:
     virtual void linked(std::uint32_t node, std::uint32_t inode, std::string_view name,
                         bool durably) = 0;
     virtual void unlinked(std::uint32_t node, std::string_view name, bool durably) = 0;
-    /// Reports a file that survived a power loss. Its content is `written`, followed by zeros up to
-    /// `size`.
+    /// Reports a file that survived a power loss.
     virtual void survived(std::uint32_t node, std::uint32_t inode, std::string_view name,
-                          broker::ByteSpan written, std::uint64_t size) = 0;
+                          const FileBytes& content) = 0;
     /// Called before the survived() calls. A file that they do not report is gone.
     virtual void power_lost(std::uint32_t node) = 0;
     /// Called after the last survived().
@@ -49,8 +49,7 @@ public:
     void reverted(std::uint32_t, std::uint32_t, broker::ByteSpan) override {}
     void linked(std::uint32_t, std::uint32_t, std::string_view, bool) override {}
     void unlinked(std::uint32_t, std::string_view, bool) override {}
-    void survived(std::uint32_t, std::uint32_t, std::string_view, broker::ByteSpan,
-                  std::uint64_t) override {}
+    void survived(std::uint32_t, std::uint32_t, std::string_view, const FileBytes&) override {}
     void power_lost(std::uint32_t) override {}
     void survivors_told(std::uint32_t) override {}
 };

@@ -24,13 +24,6 @@ namespace {
     return head;
 }
 
-/// The first `size` bytes of `written`, and zeros where it is shorter.
-broker::Bytes with_zeros(ByteSpan written, std::uint64_t size) {
-    broker::Bytes bytes(size);
-    std::copy_n(written.begin(), std::min(written.size(), size), bytes.begin());
-    return bytes;
-}
-
 /// The file may be written in parts, and a failed sync may keep any of them.
 [[gnu::noinline]] void write_slots(std::vector<broker::Bytes>& slots, std::uint64_t offset,
                                    ByteSpan data) {
@@ -317,7 +310,7 @@ void DiskTruth::power_lost(std::uint32_t node) {
 }
 
 void DiskTruth::survived(std::uint32_t node, std::uint32_t inode, std::string_view name,
-                         ByteSpan written, std::uint64_t size) {
+                         const FileBytes& bytes) {
     File& entry = file(node, inode);
     std::optional<wal::ParsedName> const parsed = wal::parse_name(name);
     if (!entry.known || !parsed || parsed->kind == wal::ParsedName::Kind::temporary) {
@@ -327,7 +320,7 @@ void DiskTruth::survived(std::uint32_t node, std::uint32_t inode, std::string_vi
     // Of a segment only the header, since most of a segment may be zeros.
     bool const is_segment = !entry.is_state && !entry.is_base;
     broker::Bytes const head =
-        with_zeros(written, is_segment ? std::min(size, wal::segment_header_bytes) : size);
+        bytes.part(0, is_segment ? std::min(bytes.size, wal::segment_header_bytes) : bytes.size);
     ByteSpan const content = head;
     if (entry.is_state) {
         entry.state_linked_durably = true;
@@ -364,16 +357,7 @@ void DiskTruth::survived(std::uint32_t node, std::uint32_t inode, std::string_vi
     }
     segment->linked = true;
     segment->linked_durably = true;
-    std::uint64_t const end =
-        segment->parse(0, written.size() < content.size() ? content : written, true);
-    // The zeros may complete the next frame.
-    if (std::uint64_t const start = wal::frame_start(end); start < written.size()) {
-        std::uint64_t const frame_end =
-            start + frame_size_by(with_zeros(written.subspan(start), wal::frame_header_bytes),
-                                  header->segment, start);
-        (void)segment->parse(end, with_zeros(written.subspan(end), std::min(size, frame_end) - end),
-                             true);
-    }
+    segment->survive(bytes);
 }
 
 void DiskTruth::survivors_told(std::uint32_t node) {

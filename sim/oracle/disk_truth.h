@@ -51,8 +51,8 @@ public:
     void linked(std::uint32_t node, std::uint32_t inode, std::string_view name,
                 bool durably) override;
     void unlinked(std::uint32_t node, std::string_view name, bool durably) override;
-    void survived(std::uint32_t node, std::uint32_t inode, std::string_view name, ByteSpan written,
-                  std::uint64_t size) override;
+    void survived(std::uint32_t node, std::uint32_t inode, std::string_view name,
+                  const FileBytes& bytes) override;
     void power_lost(std::uint32_t node) override;
     void survivors_told(std::uint32_t node) override;
 

@@ -62,6 +62,7 @@ std::uint64_t Segment::known_at(std::uint64_t offset, bool durable) const {
 }
 
 [[gnu::flatten]] void Segment::read(std::uint64_t offset, ByteSpan data, bool durable) {
+    remains_.reset();
     std::uint64_t const known = known_at(offset, durable);
     if (known >= data.size()) {
         return;  // what is left of a write that was cut short inside its last frame
@@ -139,6 +140,7 @@ void Segment::revert(ByteSpan content) {
     };
     std::erase_if(frames_.edit(), [&](const Frame& frame) { return !stands(frame); });
     written_in_part_.clear();
+    remains_.reset();
 }
 
 void Segment::lose_power() {
@@ -147,9 +149,31 @@ void Segment::lose_power() {
     passed_over = false;
     passed_over_durably = false;
     header_durable = false;
-    frames_ = {};
+    if (!remains_) {
+        frames_ = {};
+    }
     written_in_part_.clear();
     durable_in_part_.clear();
+}
+
+void Segment::survive(const FileBytes& remains) {
+    header_durable = true;
+    if (remains_ && same_bytes(remains_->written, remains_->size, remains.written, remains.size)) {
+        return;
+    }
+    remains_ = remains;
+    frames_ = {};
+    // A copy, since loading all spilled files would fill the memory.
+    broker::Bytes const written =
+        remains.part(0, std::max(remains.written.size(), wal::segment_header_bytes));
+    std::uint64_t const end = parse(0, written, true);
+    // The zeros behind these bytes may complete the next frame.
+    if (std::uint64_t const start = wal::frame_start(end); start < written.size()) {
+        std::uint64_t const frame_end =
+            start +
+            frame_size_by(remains.part(start, wal::frame_header_bytes), header.segment, start);
+        (void)parse(end, remains.part(end, std::min(remains.size, frame_end) - end), true);
+    }
 }
 
 }  // namespace brokersim

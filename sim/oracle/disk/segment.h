@@ -4,10 +4,12 @@
 #include "broker_core/base/bytes.h"
 #include "broker_core/base/ids.h"
 #include "broker_core/wal/frame.h"
+#include "sim/devices/disk_file.h"
 #include "sim/engine/spillable.h"
 #include "sim/oracle/disk/unparsed_bytes.h"
 
 #include <cstdint>
+#include <optional>
 #include <vector>
 
 namespace brokersim {
@@ -46,9 +48,7 @@ struct Segment {
 
     /// These bytes were written, or became durable. They may begin and end inside a frame.
     void read(std::uint64_t offset, ByteSpan data, bool durable);
-    /// The same of bytes that begin with a frame, or with the header at offset 0. Returns the
-    /// offset behind the last whole frame.
-    std::uint64_t parse(std::uint64_t offset, ByteSpan data, bool durable);
+
     /// Whether a recovery can use it: it has its name, and the newest segment leads back to it.
     [[nodiscard]] bool usable(bool durably) const {
         return durably ? linked_durably && header_durable && !passed_over_durably
@@ -58,9 +58,14 @@ struct Segment {
     void revert(ByteSpan content);
     /// Power is lost: nothing is known of the file until its remains are read.
     void lose_power();
+    /// Reads the remains, which begin with the header.
+    void survive(const FileBytes& remains);
     void spill(SpillFile& file) const { frames_.spill(file); }
 
 private:
+    /// As read(), of bytes that begin with a frame, or with the header at offset 0. Returns the
+    /// offset behind the last whole frame.
+    std::uint64_t parse(std::uint64_t offset, ByteSpan data, bool durable);
     /// How many bytes from `offset` on, inside the header or a frame, bring nothing new: they were
     /// written or made durable before.
     [[nodiscard]] std::uint64_t known_at(std::uint64_t offset, bool durable) const;
@@ -69,6 +74,9 @@ private:
     // Bytes behind the last whole frame of writes that were cut short: their rest comes later.
     UnparsedBytes written_in_part_;
     UnparsedBytes durable_in_part_;
+    /// The remains of a power loss, while the frames are still theirs. They share their memory with
+    /// the file, so a later power loss tells at once whether it has left the same.
+    std::optional<FileBytes> remains_;
 };
 
 }  // namespace brokersim

@@ -80,6 +80,37 @@ TEST_CASE("disk truth: a rejected write may have happened in part, and comes aga
     CHECK(file.frames().size() == 1);
 }
 
+TEST_CASE("disk truth: each power loss leaves the frames of its own remains", "[sim]") {
+    Segment file;
+    file.header.segment = SegmentId{1};
+    Bytes bytes(wal::segment_header_bytes);
+    auto const add_frame = [&](std::uint64_t index) {
+        wal::FrameHeader header;
+        header.flags = wal::frame_entry;
+        header.index = LogIndex{index};
+        wal::encode_frame(bytes, header, Bytes(40, std::byte{7}), SegmentId{1}, bytes.size());
+    };
+    FileBytes media;
+    auto const frames_after_loss = [&] {
+        file.lose_power();
+        file.survive(media);
+        return file.frames().size();
+    };
+    add_frame(1);
+    add_frame(2);
+    media.write(0, bytes);
+    CHECK(frames_after_loss() == 2);
+    CHECK(frames_after_loss() == 2);
+
+    std::size_t const synced = bytes.size();
+    add_frame(3);
+    file.read(synced, ByteSpan{bytes}.subspan(synced), false);
+    CHECK(frames_after_loss() == 2);  // the write never reached the media
+
+    media.write(synced - 1, Bytes(1));  // a sync has lied, and the size stays the same
+    CHECK(frames_after_loss() == 1);
+}
+
 TEST_CASE("disk truth: frames are found however their pieces overlap and interleave", "[sim]") {
     constexpr std::size_t frames = 6;
     for (std::uint64_t seed = 0; seed < 300; ++seed) {
