@@ -384,4 +384,25 @@ TEST_CASE("run: a scripted fault with an effect is reported as effective", "[sim
     CHECK(result.lives.back().incarnation == 2);
 }
 
+TEST_CASE("run: the rules check a bounded part of a long log at each start", "[sim]") {
+    auto const entry_checks = [](const char* faults) {
+        Scenario const scenario = test::written_scenario("long-log", std::string{R"({
+            "format": 1, "name": "long-log", "why": "A late restart.",
+            "cluster": {"brokers": 1, "topics": [{"name": "t", "partitions": 1,
+                        "replication_factor": 1, "min_insync_replicas": 1}]},
+            "workload": {"messages": 10000, "rate": "2000/s", "batch_records": 1, "consumers": 0},
+            "tuning": {"broker.hot_buffer_bytes": "64KiB"}, "run": {"virtual_time": "40s"},
+            "expect": {"holds": ["safety", "liveness"]}, "faults": {)"} + faults +
+                                                                         "}}");
+        RunResult const run = run_once(scenario, 1, {});
+        CHECK(run.verdict == RunVerdict::pass);
+        return run.checks.of(Rule::r3);
+    };
+    // With one broker, only a start shows an entry for the second time. A run with a crash ends
+    // with another start.
+    CHECK(entry_checks("") == 0);
+    CHECK(entry_checks(R"("script": [{"id": "late", "at": "35s", "do": "crash", "target": "one",
+                                      "for": "1s"}])") == 2 * 4096);
+}
+
 }  // namespace brokersim
