@@ -80,7 +80,7 @@ void LogRequests::answer(SystemNode& node, std::uint32_t connection, const Reque
     node.life.open_requests -= request.message ? 1U : 0U;
     std::uint64_t next = request.from;
     for (const sys::Record& record : answer.records) {
-        run_.trace.fold(broker::hash_text(record.value) ^ record.offset);
+        run_.trace.fold(broker::hash_bytes(broker::as_bytes(record.value)) ^ record.offset);
         if (!require(run_.violations, "B7.order", record.offset >= next, node.id(),
                      "answers a read from offset {} with offset {}, where {} or more is due",
                      request.from, record.offset, next)) {
