@@ -14,6 +14,8 @@ class TemporaryFile final : public SpillFile {
 public:
     /// Disk space that spilling leaves free for results and bundles.
     static constexpr std::uint64_t free_bytes_min = std::uint64_t{1} << 30U;
+    /// Called before a file is created, so that a program can make its allocator return memory.
+    static constinit inline void (*on_create)() = nullptr;
 
     /// The first write creates the file. folder: empty for $TMPDIR, or else the system's folder
     /// for large temporary files, which is on a disk.

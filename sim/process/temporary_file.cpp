@@ -45,6 +45,9 @@ TemporaryFile::~TemporaryFile() {
 }
 
 bool TemporaryFile::create() {
+    if (on_create != nullptr) {
+        on_create();
+    }
     if (folder_.empty()) {
         std::string const chosen = environment("TMPDIR");
         folder_ = chosen.empty() ? _PATH_VARTMP : chosen;
