@@ -28,7 +28,7 @@ public:
         auto* const request = on_heap<struct raft_apply>({&answers_.emplace_back(std::move(done))});
         auto const on_applied = [](auto* ended, int status, void* node) {
             const auto& answer = *static_cast<sys::AppendDone*>(ended->data);
-            status == 0 ? answer(of(node).values_.size() - 1)
+            status == 0 ? answer(of(node).starts_.size() - 1)
                         : answer(std::unexpected{sys::Failure::unknown});
         };
         raft_buffer const buffer = buffer_of(value);
@@ -39,8 +39,9 @@ public:
 
     void read(std::uint64_t from, sys::ReadDone done) override {
         std::vector<sys::Record> records;
-        for (std::uint64_t offset = from; offset < values_.size(); ++offset) {
-            records.push_back({offset, values_[offset]});
+        for (std::uint64_t offset = from; offset < starts_.size(); ++offset) {
+            Reader in{std::string_view{values_.bytes}.substr(starts_[offset])};
+            records.emplace_back(offset, std::string{in.text()});
         }
         done(std::move(records));
     }
@@ -127,22 +128,26 @@ private:
         return store_.write(Store::appends, 1U, std::span{&first, 1});
     }
 
+    void add_value(std::string_view value) {
+        starts_.push_back(values_.bytes.size());
+        values_ << value;
+    }
+
     void bind_state_machine() {
         fsm_.apply = [](raft_fsm* fsm, const raft_buffer* value, void** result) {
-            of(*result = fsm->data).values_.emplace_back(bytes_of(*value));
+            of(*result = fsm->data).add_value(bytes_of(*value));
             return 0;
         };
         fsm_.snapshot = [](raft_fsm* fsm, raft_buffer** buffers, unsigned* count) {
-            Writer out;
-            std::ranges::for_each(of(fsm->data).values_, [&](const auto& value) { out << value; });
-            *buffers = on_heap(buffer_of(out.bytes));
+            *buffers = on_heap(buffer_of(of(fsm->data).values_.bytes));
             *count = 1;
             return 0;
         };
         fsm_.restore = [](raft_fsm* fsm, raft_buffer* buffer) {
-            of(fsm->data).values_.clear();
+            of(fsm->data).values_.bytes.clear();
+            of(fsm->data).starts_.clear();
             for (Reader in{bytes_of(*buffer)}; !in.rest.empty();) {
-                of(fsm->data).values_.emplace_back(in.text());
+                of(fsm->data).add_value(in.text());
             }
             raft_free(buffer->base);
             return 0;
@@ -248,7 +253,8 @@ private:
     raft_fsm fsm_{.version = 1, .data = this};
     Store store_{machine_.disk(), [this] { leave(); }};
     Reporter reporter_{machine_.facts(), raft_, store_};
-    std::vector<std::string> values_;      // by offset
+    Writer values_;                        // as a snapshot has them
+    std::vector<std::size_t> starts_;      // of the values, by offset
     std::deque<sys::AppendDone> answers_;  // requests point to them
     sys::Members wanted_;                  // by the last change that has begun
     raft_io_tick_cb on_tick_ = nullptr;
