@@ -176,7 +176,7 @@ ExitCode tell_detection(const PatchFile& patch, const std::vector<CampaignOutcom
     };
     std::vector<std::string> each;
     std::ranges::transform(seconds, std::back_inserter(each), text_of);
-    print_line(fmt::format("{:<6}{:<34}{:>3}/{:<3}{:>9}  {:<18}{}", patch.id, patch.name, found,
+    print_line(fmt::format("{:<6}{:<33} {:>3}/{:<3}{:>9}  {:<18}{}", patch.id, patch.name, found,
                            outcomes.size(), text_of(median),
                            found > 0      ? detector_of(first->first)
                            : is_unreached ? "never reached"
@@ -199,7 +199,7 @@ ExitCode measure_detection(const std::vector<Prepared>& bugs, const MutantsComma
     }
     measure(measurements, command.runner);
     if (!command.json && !bugs.empty()) {
-        print_line(fmt::format("{:<6}{:<34}{:<7}{:>9}  {:<18}{}", "id", "name", " found",
+        print_line(fmt::format("{:<6}{:<33} {:<7}{:>9}  {:<18}{}", "id", "name", " found",
                                "median s", "first detector", "processor seconds by campaign"));
     }
     ExitCode code = ExitCode::ok;

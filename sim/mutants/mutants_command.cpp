@@ -232,14 +232,14 @@ ExitCode list_mutants(const MutantsCommand& command) {
         bool const built = !mutant_executable(patch.name).empty();
         command.json
             ? print_json_line(list_line(patch, scenario_of(patch), built))
-            : print_line(fmt::format("{:<6}{:<34}{:<10}{:<10}{}", patch.id, patch.name,
+            : print_line(fmt::format("{:<6}{:<33} {:<10}{:<10}{}", patch.id, patch.name,
                                      name_of(patch.tier), built ? "" : "not built", patch.title));
     }
     for (const auto& [id, name, why] : read_impossible()) {
         command.json
             ? print_json_line(reports::json_text(
                   {{"v", 1}, {"type", "impossible"}, {"id", id}, {"name", name}, {"why", why}}))
-            : print_line(fmt::format("{:<6}{:<34}{:<20}{}", id, name, "cannot exist", why));
+            : print_line(fmt::format("{:<6}{:<33} {:<20}{}", id, name, "cannot exist", why));
     }
     return ExitCode::ok;
 }
