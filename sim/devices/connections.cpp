@@ -120,7 +120,7 @@ void Connections::close_by_client(std::uint32_t id) {
     std::erase(live_, id);
     std::erase(live_by_client_[connection.client], id);
     if (connection.expected.empty()) {
-        connection.expected = {};  // the next connection reuses its memory, which is in the cache
+        connection.expected = {};  // frees the queue, since closed connections stay to the end
     }
     if (connection.dead || connection.answers_lost || connection.closed_by_broker ||
         !connection.connected) {

@@ -74,8 +74,8 @@ private:
     // Bytes behind the last whole frame of writes that were cut short: their rest comes later.
     UnparsedBytes written_in_part_;
     UnparsedBytes durable_in_part_;
-    /// The remains of a power loss, while the frames are still theirs. They share their memory with
-    /// the file, so a later power loss tells at once whether it has left the same.
+    /// The content that the last power loss left; reset when the frames change. It shares its
+    /// memory with the file, so survive() sees at once that a file is unchanged.
     std::optional<FileBytes> remains_;
 };
 
