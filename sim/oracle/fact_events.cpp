@@ -65,25 +65,6 @@ void begin_with_snapshot(Stream& stream, PartitionModel& model, const AtReplica&
     model.replicas[at.node - 1].log_start = at.replica.records().log_start().value();
 }
 
-/// Returns the first recovered entry that the rules must see. A start finds its old entries as the
-/// starts before it did, so of a long log the model takes those from the committed one, provided
-/// that the disk holds them and the broker has dropped their payloads.
-LogIndex skip_old_entries(const Stream& stream, PartitionModel& model, const AtReplica& at) {
-    constexpr std::uint64_t checked_entries = 4096;
-    const broker::raft::Log& log = at.raft().log();
-    LogIndex const old =
-        std::min({log.last_index() - std::min(log.last_index().value(), checked_entries),
-                  log.last_shed(), model.committed.last_index()});
-    if (old <= log.start() || !model.committed.holds(old, log.term_at(old)) ||
-        !stream.model.disks.written_log(at.node, model.id).holds(old, model.committed[old].chain)) {
-        return log.first_index();
-    }
-    InfoLog& own = model.replicas[at.node - 1].log;
-    own = model.committed;
-    own.truncate(old.next());
-    return old.next();
-}
-
 void apply_fact(Stream& stream, const AtReplica& at, const Fact& fact, const BrokerStep& step) {
     PartitionModel& model = stream.model[fact.partition];
     switch (fact.kind) {
@@ -109,7 +90,7 @@ void apply_fact(Stream& stream, const AtReplica& at, const Fact& fact, const Bro
             break;
         case FactKind::serving:
             begin_with_snapshot(stream, model, at);
-            append_entries(stream, model, at, skip_old_entries(stream, model, at), fact.last,
+            append_entries(stream, model, at, at.raft().log().first_index(), fact.last,
                            Time::never());
             stream.publish(Recovered{at, step.damage_met});
             break;

@@ -384,7 +384,7 @@ TEST_CASE("run: a scripted fault with an effect is reported as effective", "[sim
     CHECK(result.lives.back().incarnation == 2);
 }
 
-TEST_CASE("run: the rules check a bounded part of a long log at each start", "[sim]") {
+TEST_CASE("run: the rules check every entry of a long log at each start", "[sim]") {
     auto const entry_checks = [](const char* faults) {
         Scenario const scenario = test::written_scenario("long-log", std::string{R"({
             "format": 1, "name": "long-log", "why": "A late restart.",
@@ -402,7 +402,7 @@ TEST_CASE("run: the rules check a bounded part of a long log at each start", "[s
     // with another start.
     CHECK(entry_checks("") == 0);
     CHECK(entry_checks(R"("script": [{"id": "late", "at": "35s", "do": "crash", "target": "one",
-                                      "for": "1s"}])") == 2 * 4096);
+                                      "for": "1s"}])") >= 2 * 10000);
 }
 
 }  // namespace brokersim
