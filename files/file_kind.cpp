@@ -3,11 +3,20 @@
 
 #include <nlohmann/json.hpp>
 
+#include <algorithm>
 #include <set>
 
 namespace brokersim {
 
+bool begins_as_edn(std::string_view text) {
+    text.remove_prefix(std::min(text.find_first_not_of(edn_openers), text.size()));
+    return text.starts_with(':') || text.starts_with(';') || text.starts_with("#jepsen.");
+}
+
 FileKind kind_of(std::string_view text) {
+    if (begins_as_edn(text)) {
+        return FileKind::history;
+    }
     using Json = nlohmann::ordered_json;
     std::set<std::pair<int, std::string>> keys;  // with their depths
     auto const note = [&](int depth, Json::parse_event_t event, const Json& key) {

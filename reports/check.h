@@ -31,8 +31,8 @@ enum class CheckOutput : unsigned char { text, json };
 
 /// Judges the file at `path`, or `in` if path is "-". The report, or the Judgement as one line of
 /// JSON, goes to `out`; errors and the closing block go to `err`. Returns the exit code: 0 PASS, 1
-/// FAIL, 6 INCONCLUSIVE, 70 a bug in the judge (broken accounting), 75 out of memory, 77
-/// transactions, 125 malformed or unreadable. Never throws.
+/// FAIL, 6 INCONCLUSIVE, 70 a bug in the judge (broken accounting), 75 out of memory, 125
+/// malformed or unreadable. Never throws.
 [[nodiscard]] int run_check(const std::string& path, std::istream& in, CheckOutput output,
                             std::ostream& out, std::ostream& err) noexcept;
 /// The same, reading standard input for "-".

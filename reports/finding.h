@@ -71,13 +71,23 @@ enum class Code : std::uint8_t {
     repeated_by_reset,
     repeated_by_rewind,
     subscriber_gap,
+    // anomalies of transactions
+    uncommitted_read,
+    torn_transaction,
+    fenced_commit,
+    input_skipped,
+    input_repeated,
 };
-inline constexpr std::size_t code_count = 49;
-inline constexpr std::size_t anomaly_count = 29;
+inline constexpr std::size_t code_count = 54;
+inline constexpr std::size_t anomaly_count = 34;
 
+/// Whether only a history with transactions, which no simulation has, can have this anomaly.
+constexpr bool is_of_transactions(Code code) {
+    return code >= Code::uncommitted_read;
+}
 constexpr bool is_anomaly(Code code) {
     return code <= Code::acked_after_deletion ||
-           (code >= Code::group_skip && code <= Code::zombie_commit);
+           (code >= Code::group_skip && code <= Code::zombie_commit) || is_of_transactions(code);
 }
 /// The anomalies in the order of their rules, then the notes.
 inline constexpr std::array<Code, code_count> all_codes = [] {
@@ -123,7 +133,7 @@ struct Field {
 };
 
 /// One anomaly or note. Ordered by code, then field by field; the first field is `key`, except for
-/// VACUOUS, which has no fields.
+/// VACUOUS and FENCED_COMMIT, which concern none.
 struct Finding {
     Code code;
     std::vector<Field> fields;
@@ -198,6 +208,16 @@ struct GroupAccount {
     friend bool operator==(const GroupAccount&, const GroupAccount&) = default;
 };
 
+/// Transactions by what their producers were told.
+struct TransactionAccount {
+    std::int64_t committed = 0;
+    std::int64_t aborted = 0;  // also those whose producer ended before a commit
+    std::int64_t unknown = 0;
+    std::int64_t visible = 0;  // the unknown ones that readers have shown to be committed
+
+    [[nodiscard]] std::int64_t total() const { return committed + aborted + unknown; }
+};
+
 enum class Verdict : std::uint8_t { pass, fail, inconclusive };
 std::string_view verdict_name(Verdict verdict);
 /// Whether more than 1% of the runs proved nothing (with fewer than 100 runs: any run). Random
@@ -223,6 +243,7 @@ struct Judgement {
     std::vector<GroupAccount> groups{};  // ordered by name
     /// By code: the line of the judge that has reported it.
     std::array<std::source_location, code_count> sources{};
+    TransactionAccount transactions{};
 
     /// The number of findings with that code; probes such as `judge.lost_excused` use it.
     [[nodiscard]] std::size_t count(Code code) const;

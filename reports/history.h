@@ -7,7 +7,7 @@
 //
 // As in Jepsen's Kafka test, an op is one event, a mop (micro-operation) is one message of a send
 // or one response of a poll, and a key is a partition. A drain is the final read of a key. J1 to
-// J19 are defined in reports/judge.h.
+// J23 are defined in reports/judge.h.
 #pragma once
 
 #include "reports/history/names.h"
@@ -61,6 +61,11 @@ enum class OpKind : std::uint8_t {
     committed,     // OffsetFetch
     reset,         // auto.offset.reset moved the member
     delete_group,  // DeleteGroups
+    // Transactions: see history/transactions.h.
+    init_transactions,
+    begin_transaction,
+    commit_transaction,
+    abort_transaction,
 };
 enum class Acks : std::uint8_t { zero, one, all, unset };
 enum class Choice : std::uint8_t { no, yes, unset };
@@ -86,8 +91,8 @@ struct Unknown {
     friend bool operator==(const Unknown&, const Unknown&) = default;
 };
 
-/// What the judge must know about the recorder and the producers. A send may override `acks` and
-/// `idempotent`.
+/// What the judge must know about the recorder and the producers. A send may override `acks`,
+/// `idempotent` and `transactional`.
 struct Config {
     Acks acks = Acks::all;
     bool idempotent = false;
@@ -107,6 +112,7 @@ struct Config {
     bool leaders_recorded = false;
     /// The shortest time after a commit at which its offset may expire; `absent`: none does.
     std::int64_t offsets_retention_ms = absent;
+    bool transactional = false;  // a send outside a transaction is a transaction of its own
 
     friend bool operator==(const Config&, const Config&) = default;
 };
@@ -141,6 +147,7 @@ struct SendFields {
     Acks acks = Acks::unset;
     Choice idempotent = Choice::unset;
     Choice batch = Choice::unset;  // yes: the mops are one record batch of one key
+    Choice transactional = Choice::unset;
 
     friend bool operator==(const SendFields&, const SendFields&) = default;
 };
@@ -217,6 +224,7 @@ struct GroupOp {
     std::span<const Record> records{};     // handle
     bool to_latest = false;                // reset
     bool seek = false;                     // subscribe, assign: the member drops its positions
+    bool is_transactional = false;         // commit: it takes effect with the open transaction
 };
 
 /// The data of a run: ops are appended in the order of events, then only read.
@@ -236,12 +244,15 @@ public:
         /// or replica entries.
         std::uint32_t first = 0;
         std::uint32_t count = 0;
-        /// Index of the op's SendFields, drain, Fact or Membership, depending on its kind.
+        /// Index of the op's SendFields, drain, Fact, Membership or transactional id, depending on
+        /// its kind.
         std::uint32_t details = none;
         OpKind kind;
         OpType type;
-        bool seek = false;       // assign, subscribe
-        Disk disk = Disk::kept;  // for crash and restart ops: what happened to the disk
+        bool seek : 1 = false;               // assign, subscribe
+        bool is_transactional : 1 = false;   // commit
+        bool reads_uncommitted : 1 = false;  // poll, committed
+        Disk disk = Disk::kept;              // for crash and restart ops: what happened to the disk
     };
     struct StoredPart {
         std::int64_t hw;
@@ -314,6 +325,11 @@ public:
                 Choice seek = Choice::no, OpKind kind = OpKind::assign);
     /// A handle op stores its records as a part, and add_part() appends those of further keys.
     void group_op(std::int64_t time, ProcessId process, const GroupOp& op);
+    /// kind: one of the four of transactions. id: for init_transactions, the transactional id.
+    void transaction_op(std::int64_t time, ProcessId process, OpKind kind, OpType type,
+                        TextId id = none);
+    /// The latest op, a poll or an OffsetFetch, had the isolation level read_uncommitted.
+    void mark_uncommitted() { ops_.back().reads_uncommitted = true; }
     void drain(std::int64_t time, const Drain& drain);
     /// Records a failed final read. The history cannot pass unless another attempt drains the key.
     /// `error` may be empty.
@@ -362,6 +378,9 @@ public:
 
     /// Reading.
     [[nodiscard]] const std::vector<Op>& ops() const { return ops_; }
+    [[nodiscard]] bool has_transactions() const {
+        return has_transactions_ || config.transactional;
+    }
     [[nodiscard]] std::span<const SendMop> sends(const Op& op) const {
         return std::span{sends_}.subspan(op.first, op.count);
     }
@@ -489,6 +508,7 @@ private:
     // Indices of stored entries that later ops reuse.
     std::vector<std::uint32_t> latest_fields_;  // two per process: last invocation, last completion
     std::uint32_t empty_part_ = none;           // shared by all polls without a result
+    bool has_transactions_ = false;
 };
 
 }  // namespace brokersim::reports

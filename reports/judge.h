@@ -3,8 +3,8 @@
 //
 // Terms
 //   J1  "Before" and "after" compare positions of ops in the history. If the history has no
-//       real-time order (`realtime` is false), rules 6, 10, 17, 18, 19, 21 and 23 are off, and
-//       "after" in J6 always holds.
+//       real-time order (`realtime` is false), rules 6, 10, 17, 18, 19, 21, 23, 30 and 32 are
+//       off, and "after" in J6 always holds.
 //   J2  A completion belongs to the open send of its process with the same (key, value) list, else
 //       to the latest open send of its process, whose list it replaces. inv = the position of the
 //       invocation; a completion that matches no open send has no inv.
@@ -25,7 +25,8 @@
 //       leaves the disk intact does not count. The loss of a visible message (J8) is never legal.
 //   J7  void: a poll observation that may come from a log that was legally lost, because the budget
 //       was exceeded after both the poll and the send began, and the drain does not confirm it.
-//       Void observations count only in rules 6, 12 and 16, and for the positions of rule 13.
+//       Also one with read_uncommitted, of a message of a transaction (J20) that is not ACKED. Void
+//       observations count only in rules 6, 12 and 16, and for the positions of rule 13.
 //   J8  V = the offsets at which a value was read; O = the values read at an offset. visible: V is
 //       not empty. foreign: a visible message to which rule 3, 4 or 5 applies.
 //   J9  The ack of an excused message is void if no read confirms its offset. A = the (a, value) of
@@ -34,8 +35,9 @@
 //       low: the lowest offset of a message in V or A.
 //   J11 overtaken: an offset that a reader has already read past, in a log that cannot have lost
 //       records legally (no retention, no compaction, no exceeded budget). A poll overtakes no
-//       offset below its fetch offset `from`. If rebalances are unknown, a consumer may have
-//       started mid-log, so only an offset that it skipped between two records counts.
+//       offset below its fetch offset `from`. Without `from`, if rebalances are unknown, a
+//       consumer may have started mid-log, so only an offset that it skipped between two records
+//       counts. The same holds for a consumer with read_uncommitted.
 //   J12 missing: an ACKED message that the drain lacks although it cannot be below the log start S;
 //       without a drain, one that was never read and whose offset was overtaken.
 //   J13 The position of a consumer in a key is the last offset that it received. An assign or
@@ -70,6 +72,23 @@
 //       offsets, and if it may have been empty without offsets. Processes with the same `member`
 //       are one member. If no commit of a group names its generation, a commit of a member that
 //       records the invocations of its joins belongs to its last assignment, until it joins again.
+//   J20 A transaction has the sends, offsets and handling that a process begins between its
+//       begin_transaction and the first return of a commit or abort; a `transactional` send outside
+//       is one by itself. The first commit or abort that succeeds decides it. Without one it is
+//       aborted if no commit is open or unknown; one that has no line of an end is unknown, though,
+//       if the history records no invocations of commits. A send that succeeded or is open shares
+//       its fate: ACKED, FAILED or INDETERMINATE. One of unknown outcome is FAILED if the
+//       transaction aborted, and INDETERMINATE otherwise. All are idempotent.
+//   J21 fenced: another init_transactions of the process's id was invoked after its own had
+//       returned, and succeeded before the commit was invoked; without an invocation, before the
+//       transaction began.
+//   J22 passed: a message that shares the fate of its transaction and is not visible, although a
+//       later drain covers its offset, or the offset was overtaken; the log must not be compacted,
+//       deleted or beyond its budget. A transaction of unknown outcome has committed if a message
+//       of it was read as committed, and else has aborted if one was passed. Its offsets are a
+//       commit (J17) that takes effect with it.
+//   J23 An input is a record that a transaction handles, in a group that sends offsets. Inputs
+//       prove nothing for a deleted topic, or after a legal loss of records or offsets.
 // Deleting a topic removes its records: they are not lost, and no client has to read them. A topic
 // that is created again is another key, where a record of the old topic is in the wrong partition.
 //
@@ -114,13 +133,23 @@
 //  28 TWO_OWNERS           two members were assigned one key in one generation.
 //  29 ZOMBIE_COMMIT        a commit was invoked after a later generation had been assigned, and was
 //                          acknowledged.
+//  30 UNCOMMITTED_READ     a message was read as committed before the commit of its transaction
+//                          was invoked, or by a transaction from which its own has read, also
+//                          through others, each before its commit.
+//  31 TORN_TRANSACTION     one message of a transaction is visible, and another one was passed.
+//  32 FENCED_COMMIT        a transaction with writes committed although its producer was fenced.
+//  33 INPUT_SKIPPED        a transaction committed an offset beyond a record that none has handled
+//                          but aborted ones. The record is not below the group's first input, nor
+//                          below an offset of a reset or of a commit outside transactions.
+//  34 INPUT_REPEATED       two committed transactions handled one input and committed past it, and
+//                          no other commit, deletion or expiry may have come between them.
 // Notes, which never fail a run: DUPLICATE_ALLOWED (extra copies that retries explain), RECOVERED
-// (an INDETERMINATE message was stored), LOST_EXCUSED (a legal loss), UNSEEN (acknowledged, but no
-// client read its offset: INCONCLUSIVE), VACUOUS (nothing acknowledged, nothing read:
-// INCONCLUSIVE). Notes for findings that unrecorded events may explain: REMOVED (J14),
-// REWIND_ALLOWED (J13), GAP_ALLOWED (offsets that may hold control entries), RECEIVED_AGAIN (only
-// when comparing lists of sent and received messages: reports/import/). Notes for records that a
-// group never handled (J18): COMMITTED_UNHANDLED, SKIPPED_BY_RESET, SKIPPED_BY_ADMIN,
+// (an INDETERMINATE message was stored), LOST_EXCUSED (a legal loss), UNSEEN (acknowledged, or
+// committed by J22, but no client read its offset: INCONCLUSIVE), VACUOUS (nothing acknowledged,
+// nothing read: INCONCLUSIVE). Notes for findings that unrecorded events may explain: REMOVED
+// (J14), REWIND_ALLOWED (J13), GAP_ALLOWED (offsets that may hold control entries), RECEIVED_AGAIN
+// (only when comparing lists of sent and received messages: reports/import/). Notes for records
+// that a group never handled (J18): COMMITTED_UNHANDLED, SKIPPED_BY_RESET, SKIPPED_BY_ADMIN,
 // SKIPPED_BY_SEEK, EXPIRED_UNHANDLED, NOT_REACHED; for those that it handled again:
 // REPEATED_UNCOMMITTED, REPEATED_BY_ZOMBIE, REPEATED_BY_RESET, REPEATED_BY_REWIND. SUBSCRIBER_GAP:
 // subscribers without a group left due records between them. A history without anomalies is also

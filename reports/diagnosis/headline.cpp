@@ -45,6 +45,11 @@ constexpr std::array<Words, anomaly_count> words = {{
     {"offset returned that no client committed", "offsets returned that no client committed"},
     {"partition with two owners", "partitions with two owners"},
     {"commit of a former generation accepted", "commits of former generations accepted"},
+    {"message read before its commit", "messages read before their commits"},
+    {"transaction partly visible", "transactions partly visible"},
+    {"commit of a fenced producer accepted", "commits of fenced producers accepted"},
+    {"input never handled", "inputs never handled"},
+    {"input handled twice", "inputs handled twice"},
 }};
 
 /// Describes damage that the run's settings and faults allow, such as duplicates without

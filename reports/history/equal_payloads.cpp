@@ -28,6 +28,8 @@ struct Sent {
     std::uint32_t mop = 0;
     std::int64_t offset = absent;
     bool failed = false;
+    bool is_acked = false;
+    bool is_tentative = false;  // part of a transaction that is not known to have committed
     bool has_order = true;
     bool has_siblings = false;  // the message was sent together with others
     bool is_in_batch = false;
@@ -39,6 +41,7 @@ struct Sent {
 struct Group {
     std::vector<Sent> sent;
     std::map<std::int64_t, std::size_t> message_at;  // for each offset read: an index into `sent`
+    std::set<std::int64_t> read_committed;           // those offsets, unless only read_uncommitted
 };
 
 /// The messages of a group by acknowledged offset.
@@ -58,10 +61,13 @@ public:
             return alone;
         });
         EqualPayloads result;
-        each_record([&](KeyId key, Record& record) {
+        each_record([&](const History::Op& op, KeyId key, Record& record) {
             auto const group = groups_.find({key, record.value});
             if (group != groups_.end()) {
                 group->second.message_at.emplace(record.offset, unassigned);
+                if (history_.has_transactions() && !op.reads_uncommitted) {
+                    group->second.read_committed.insert(record.offset);
+                }
             }
         });
         for (auto& [payload, group] : groups_) {
@@ -86,7 +92,7 @@ private:
         history_.each_read([&](const History::Op& op, KeyId key, History::Range records) {
             if (op.type != OpType::invoke) {
                 for (Record& record : history_.rename_records(records)) {
-                    visit(key, record);
+                    visit(op, key, record);
                 }
             }
         });
@@ -117,6 +123,7 @@ private:
                      .mop = number,
                      .offset = op.type == OpType::ok ? mop.offset : absent,
                      .failed = op.type == OpType::fail,
+                     .is_acked = op.type == OpType::ok,
                      .has_order = send.has_order});
             }
         }
@@ -147,6 +154,11 @@ private:
                     sent.spare = send.copies_max == unlimited ? unlimited : send.copies_max - 1;
                     sent.has_siblings = send.message_count > 1;
                     sent.is_in_batch = send.batch && sent.has_siblings;
+                    if (send.is_transactional) {
+                        sent.failed = send.status == Status::failed;
+                        sent.is_acked = send.status == Status::acked;
+                        sent.is_tentative = !sent.is_acked;
+                    }
                 }
             }
         }
@@ -170,6 +182,7 @@ private:
                 record->second = i;  // a later message overwrites an earlier one at its offset
             }
         }
+        assign_uncommitted(group, unplaced);
         // Messages without an offset take the remaining records: acknowledged ones first, then
         // those with an unknown outcome, never failed ones. Later messages come first, since a
         // legal loss affects only messages that were sent before it.
@@ -177,7 +190,7 @@ private:
         for (bool const acked : {true, false}) {
             std::copy_if(unplaced.rbegin(), unplaced.rend(), std::back_inserter(takers),
                          [&](std::size_t i) {
-                             return !group.sent[i].failed && is_acked(group.sent[i]) == acked;
+                             return !group.sent[i].failed && group.sent[i].is_acked == acked;
                          });
         }
         // Messages without an offset take the records at the highest offsets, since retention and
@@ -189,7 +202,7 @@ private:
             }
         }
         auto const needed =
-            std::ranges::count_if(takers, [&](std::size_t i) { return is_acked(group.sent[i]); });
+            std::ranges::count_if(takers, [&](std::size_t i) { return group.sent[i].is_acked; });
         if (std::ssize(left) > needed &&
             (!takers.empty() || std::ranges::any_of(group.sent, &Sent::has_siblings))) {
             count_possible_retries(group);
@@ -205,6 +218,18 @@ private:
                                  takers.empty() ? group.sent.size() - 1 : takers.back());
         }
         return unplaced.size();
+    }
+
+    /// Records that only readers of uncommitted records saw may belong to an aborted transaction.
+    static void assign_uncommitted(Group& group, const std::vector<std::size_t>& unplaced) {
+        auto const tentative = std::ranges::find_if(
+            unplaced, [&](std::size_t i) { return group.sent[i].is_tentative; });
+        for (auto& [offset, owner] : group.message_at) {
+            if (tentative != unplaced.end() && owner == unassigned &&
+                !group.read_committed.contains(offset)) {
+                owner = *tentative;
+            }
+        }
     }
 
     /// A record that belongs to no message yet may be the first attempt of any message that was in
@@ -279,17 +304,13 @@ private:
         }
     }
 
-    [[nodiscard]] bool is_acked(const Sent& sent) const {
-        return sent.completed != none && history_.ops()[sent.completed].type == OpType::ok;
-    }
-
     void rename_records() {
         // Maps a payload to a message that has it, to name records read from a wrong partition.
         std::map<ValueId, ValueId> sent_elsewhere;
         for (const auto& [payload, group] : groups_) {
             sent_elsewhere.emplace(payload.second, group.sent.front().name);
         }
-        each_record([&](KeyId key, Record& record) {
+        each_record([&](const History::Op&, KeyId key, Record& record) {
             auto const group = groups_.find({key, record.value});
             auto const elsewhere = sent_elsewhere.find(record.value);
             if (group != groups_.end()) {

@@ -62,6 +62,7 @@ std::uint32_t History::store(const Op& send, const SendFields& fields) {
                        : sequence_ahead(fields_[stored_fields_[latest].base], fields);
     if (!ahead) {
         fields_.push_back(fields);
+        has_transactions_ |= fields.transactional == Choice::yes;
     } else if (*ahead == stored_fields_[latest].sequence_ahead) {
         return latest;  // reuse the entry: most completions have the same fields (one attempt)
     } else {
@@ -120,6 +121,8 @@ void History::group_op(std::int64_t time, ProcessId process, const GroupOp& op) 
                                      : append_range(key_offsets_, op.offsets);
     Op& stored = append(op.kind, op.type, time, process, range);
     stored.seek = op.seek;
+    stored.is_transactional = op.is_transactional;
+    has_transactions_ |= op.is_transactional;
     Membership const membership{op.generation, op.group, op.member, op.to_latest};
     if (membership != Membership{}) {
         if (memberships_.empty() || memberships_.back() != membership) {
@@ -130,6 +133,12 @@ void History::group_op(std::int64_t time, ProcessId process, const GroupOp& op) 
     if (op.kind == OpKind::handle && op.key != no_key) {
         add_part({.key = op.key, .records = op.records, .corrupt = {}}, true);
     }
+}
+
+void History::transaction_op(std::int64_t time, ProcessId process, OpKind kind, OpType type,
+                             TextId id) {
+    append(kind, type, time, process).details = id;
+    has_transactions_ = true;
 }
 
 void History::drain(std::int64_t time, const Drain& drain) {

@@ -26,19 +26,14 @@ namespace brokersim::reports {
 
 /// Why a file is not a valid history.
 struct ReadError {
-    enum class Kind : unsigned char {
-        malformed,      // exit code 125
-        transactional,  // multi-key transactions are not judged; exit code 77
-    };
-    Kind kind;
     std::string text;  // "file:line: error"
 
     friend bool operator==(const ReadError&, const ReadError&) = default;
 };
 
-/// Reads a whole history. file: its name in error texts. Unknown keys are ignored. Validates every
-/// rule of the format, so judge() never rejects the result as malformed. Never throws because of
-/// the content; any bytes give a history or an error.
+/// Reads a whole history, also one of Jepsen's Kafka workload. file: its name in error texts.
+/// Unknown keys are ignored. Validates every rule of the format, so judge() never rejects the
+/// result as malformed. Never throws because of the content; any bytes give a history or an error.
 [[nodiscard]] std::expected<History, ReadError> read_history(std::istream& in,
                                                              std::string_view file);
 /// Like the above, but accepts a truncated file, such as a killed recorder leaves, and returns the
@@ -52,6 +47,8 @@ struct ReadError {
 /// Writes a history: read_history(write_history(h)) has the same ops, and equal histories give
 /// equal bytes, whatever ids their names have.
 void write_history(const History& history, std::ostream& out);
+/// The first line, without the number of ops.
+[[nodiscard]] std::string header_text(const History& history);
 [[nodiscard]] std::string history_text(const History& history);
 /// Like history_text(), but returns an empty string if the text exceeds `bytes_max`.
 [[nodiscard]] std::string history_text_within(const History& history, std::size_t bytes_max);

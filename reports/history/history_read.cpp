@@ -1,4 +1,5 @@
 // Reads brokersim-history/1 line by line, and the ops of clients.
+#include "files/file_kind.h"
 #include "files/json_text.h"
 #include "reports/history/decimal.h"
 #include "reports/history/history_reader.h"
@@ -22,7 +23,9 @@ Choice optional_choice(Object parent, std::string_view name) {
 
 }  // namespace
 
-std::expected<History, ReadError> HistoryReader::read(TextInput& in) {
+std::optional<ReadError> HistoryReader::read_lines(TextInput& in) {
+    std::string openers;  // first lines that do not tell JSON from EDN yet
+    std::uint32_t first_line = 0;
     while (auto const next = in.next_line()) {
         std::string_view const line = *next;
         ++line_;
@@ -30,20 +33,47 @@ std::expected<History, ReadError> HistoryReader::read(TextInput& in) {
         if (begin == std::string_view::npos || line.substr(begin).starts_with("//")) {
             continue;
         }
-        if (!has_header_ && line[begin] == '[') {
-            return malformed(line_,
-                             "'line' must be an object: a history has one a line, not one array "
-                             "(`jq -c '.[]'` makes lines)");
+        if (has_header_) {
+            if (auto error = read_line(line, in)) {
+                return error;
+            }
+            continue;
+        }
+        first_line = openers.empty() ? line_ : first_line;
+        openers += line.substr(begin);
+        if (begins_as_edn(openers)) {
+            return read_jepsen(in, std::move(openers));
+        }
+        if (first_line == line_ && openers.find_first_not_of(edn_openers) == openers.npos) {
+            continue;
+        }
+        if (first_line != line_ || openers.starts_with('[')) {
+            break;
         }
         if (auto error = read_line(line, in)) {
-            return std::unexpected{*error};
+            return error;
         }
+    }
+    if (has_header_ || openers.empty()) {
+        return std::nullopt;
+    }
+    line_ = first_line;
+    return openers.starts_with('[')
+               ? malformed(line_,
+                           "'line' must be an object: a history has one a line, not one array "
+                           "(`jq -c '.[]'` makes lines)")
+                     .error()
+               : read_line(openers.substr(0, 1), in);
+}
+
+std::expected<History, ReadError> HistoryReader::read(TextInput& in) {
+    if (auto error = read_lines(in)) {
+        return std::unexpected{*error};
     }
     if (in.is_cut() && cut_.empty()) {
         cut_ = fmt::format("{}: {}", file_, in.error());
     } else if (!in.error().empty() && !in.is_cut()) {
-        return std::unexpected{
-            ReadError{ReadError::Kind::malformed, fmt::format("{}: {}", file_, in.error())}};
+        return std::unexpected{ReadError{fmt::format("{}: {}", file_, in.error())}};
     }
     if (!has_header_) {
         return malformed(std::max(line_, 1U), line_ == 0
@@ -54,7 +84,6 @@ std::expected<History, ReadError> HistoryReader::read(TextInput& in) {
         ops_promised_ != absent && static_cast<std::size_t>(ops_promised_) > lines_of_ops_.size();
     if (too_few && !cut_.empty()) {
         return std::unexpected{ReadError{
-            ReadError::Kind::malformed,
             fmt::format("{}, and the header names {} ops, of which {} are there; to judge these, "
                         "remove \"ops\" from the first line",
                         cut_, ops_promised_, lines_of_ops_.size())}};
@@ -72,13 +101,11 @@ std::expected<History, ReadError> HistoryReader::read(TextInput& in) {
                                 history_.header.recorder != "brokersim";
     if (std::string const changed = may_be_changed ? changed_payload(history_) : "";
         !changed.empty()) {
-        return std::unexpected{ReadError{
-            ReadError::Kind::malformed,
-            fmt::format(
-                "{}: {}: most likely the recorder changed the text, not the cluster. Write "
-                "both alike. If no program changed it, add \"as_written\":true to \"config\" "
-                "in the first line: then these are different messages",
-                file_, changed)}};
+        return std::unexpected{ReadError{fmt::format(
+            "{}: {}: most likely the recorder changed the text, not the cluster. Write "
+            "both alike. If no program changed it, add \"as_written\":true to \"config\" "
+            "in the first line: then these are different messages",
+            file_, changed)}};
     }
     auto flaw = find_double_send(history_);
     if (flaw && equal_payloads_ != nullptr) {
@@ -95,8 +122,7 @@ std::expected<History, ReadError> HistoryReader::read(TextInput& in) {
 
 std::unexpected<ReadError> HistoryReader::malformed(std::uint32_t line,
                                                     std::string_view what) const {
-    return std::unexpected{
-        ReadError{ReadError::Kind::malformed, fmt::format("{}:{}: {}", file_, line, what)}};
+    return std::unexpected{ReadError{fmt::format("{}:{}: {}", file_, line, what)}};
 }
 
 std::optional<Object> HistoryReader::parse(std::string_view line, TextInput& in) {
@@ -118,37 +144,26 @@ std::optional<Object> HistoryReader::parse(std::string_view line, TextInput& in)
 
 std::optional<ReadError> HistoryReader::read_line(std::string_view line, TextInput& in) {
     try {
-        std::optional<Object> const read = parse(line, in);
-        if (!read) {
-            return std::nullopt;
-        }
-        Object const json = *read;
-        if (has_header_ && !find(json, "process") && find(json, "format")) {
-            refuse("a second header: several histories are joined here. Check each one alone");
-        }
-        if (!has_header_) {
-            read_header(json, line);
-            has_header_ = true;
-        } else {
-            lines_of_ops_.push_back(line_);
-            read_op(json);
+        if (std::optional<Object> const json = parse(line, in)) {
+            read_object(*json, line);
         }
     } catch (const LineError& error) {
         return malformed(line_, error.text).error();
     }
-    if (transactional_) {
-        return ReadError{
-            ReadError::Kind::transactional,
-            fmt::format(
-                "{}:{}: the atomicity of transactions is not judged. To judge their messages, read "
-                "with isolation.level=read_committed, record each send as \"ok\" once its "
-                "transaction "
-                "has committed, as \"fail\" if it was aborted and as \"info\" if that is unknown, "
-                "and "
-                "write \"contiguous\":false in place of \"transactional\":true",
-                file_, line_)};
-    }
     return std::nullopt;
+}
+
+void HistoryReader::read_object(Object json, std::string_view line) {
+    if (has_header_ && !find(json, "process") && find(json, "format")) {
+        refuse("a second header: several histories are joined here. Check each one alone");
+    }
+    if (!has_header_) {
+        read_header(json, line);
+        has_header_ = true;
+    } else {
+        lines_of_ops_.push_back(line_);
+        read_op(json);
+    }
 }
 
 void HistoryReader::read_op(Object json) {
@@ -169,14 +184,40 @@ void HistoryReader::read_op(Object json) {
                                    : history_.names.process(integer(process, "process"));
     if (process_ == Names::sim) {
         read_sim_op(json, f);
-    } else if (process_ == Names::drain) {
-        read_drain(json, f);
-    } else if (f == "send") {
+    } else if (f == "send" && process_ != Names::drain) {
         read_send(json);
-    } else if (f == "poll") {
+    } else {
+        read_reader_op(json, f);
+    }
+}
+
+void HistoryReader::read_reader_op(Object json, std::string_view f) {
+    if (process_ >= isolations_.size()) {
+        isolations_.resize(process_ + std::size_t{1}, isolation_);
+    }
+    auto const named = given(json, "isolation");
+    Isolation& isolation = isolations_[process_];
+    isolation = named ? one_of<Isolation>(*named, "isolation") : isolation;
+    OpKind const kind = op_kind_named(f);
+    if (process_ == Names::drain) {
+        if (named && isolation == Isolation::read_uncommitted) {
+            refuse("a drain must read with the isolation level read_committed");
+        }
+        read_drain(json, f);
+    } else if (kind == OpKind::poll) {
         read_poll(json);
+    } else if (is_transaction_kind(kind)) {
+        TextId const id =
+            kind == OpKind::init_transactions
+                ? history_.names.text(text(required(json, "transactional_id"), "transactional_id"))
+                : none;
+        history_.transaction_op(time_, process_, kind, type_, id);
     } else {
         read_group_op(json, f);
+    }
+    if (isolation == Isolation::read_uncommitted &&
+        (kind == OpKind::poll || kind == OpKind::committed)) {
+        history_.mark_uncommitted();
     }
 }
 
@@ -228,6 +269,7 @@ ValueId HistoryReader::value(Json json) {
     }
     fields.idempotent = optional_choice(json, "idempotent");
     fields.batch = optional_choice(json, "batch");
+    fields.transactional = optional_choice(json, "transactional");
     bool const one_key = std::all_of(
         mops.begin(), mops.end(), [&](const SendMop& mop) { return mop.key == mops.front().key; });
     if (fields.batch == Choice::yes && !one_key) {
@@ -366,7 +408,7 @@ std::expected<History, ReadError> read_history(std::istream& in, std::string_vie
     HistoryReader reader{file};
     auto history = reader.read(text);
     if (history && !reader.cut().empty()) {
-        return std::unexpected{ReadError{ReadError::Kind::malformed, reader.cut()}};
+        return std::unexpected{ReadError{reader.cut()}};
     }
     return history;
 }

@@ -8,11 +8,13 @@ using namespace json_fields;
 namespace {
 
 OpKind parse_kind(std::string_view f) {
-    OpKind const kind = op_kind_named(f);
+    OpKind const kind = f == send_offsets_word ? OpKind::commit : op_kind_named(f);
     if (!is_group_kind(kind)) {
         refuse(
             "unknown f \"{}\" of a client, which has send, poll, assign, subscribe, join, leave, "
-            "handle, commit, committed, reset and delete_group; only the processes \"sim\" and "
+            "handle, commit, committed, reset, delete_group, init_transactions, begin_transaction, "
+            "send_offsets, commit_transaction and abort_transaction; only the processes \"sim\" "
+            "and "
             "\"drain\" have others",
             f);
     }
@@ -34,7 +36,8 @@ void HistoryReader::read_group_op(Object json, std::string_view f) {
                .type = type_,
                .group = optional_name(json, "group"),
                .generation = unless_negative(optional_integer(json, "generation")),
-               .member = optional_name(json, "member")};
+               .member = optional_name(json, "member"),
+               .is_transactional = f == send_offsets_word};
     std::vector<KeyId> keys;
     std::vector<KeyOffset> offsets;
     if (op.kind == OpKind::assign || op.kind == OpKind::subscribe) {

@@ -11,7 +11,7 @@ namespace {
 
 constexpr auto config_keys = [] {
     std::array<std::string_view, 5 + optional_config_keys.size()> keys{
-        "acks", "idempotent", "unknown", "transactional", "as_written"};
+        "acks", "idempotent", "unknown", "isolation", "as_written"};
     std::ranges::transform(optional_config_keys, keys.begin() + 5, &ConfigKey::name);
     return keys;
 }();
@@ -91,8 +91,8 @@ void HistoryReader::read_config(Object json) {
             std::visit([&](auto member) { read_setting(*found, key, config.*member); }, key.member);
         }
     }
-    if (auto const found = find(json, "transactional")) {
-        transactional_ = boolean(*found, "transactional");
+    if (auto const found = find(json, "isolation")) {
+        isolation_ = one_of<Isolation>(*found, "isolation");
     }
     if (auto const found = find(json, "as_written"); found && equal_payloads_ != nullptr) {
         equal_payloads_->as_written = boolean(*found, "as_written");

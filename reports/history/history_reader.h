@@ -1,7 +1,7 @@
 // The reader of brokersim-history/1. history_read.cpp has the lines and the ops of clients,
 // history_read_header.cpp the header, history_read_groups.cpp the ops of consumer groups,
-// and history_read_world.cpp the ops about the cluster. Only these include this header, so that
-// LineError and simdjson stay inside them.
+// history_read_world.cpp the ops about the cluster, and history_read_jepsen.cpp Jepsen's format.
+// Only these include this header, so that LineError and simdjson stay inside them.
 #pragma once
 
 #include "files/text_input.h"
@@ -41,11 +41,17 @@ private:
     std::unexpected<ReadError> malformed(std::uint32_t line, std::string_view what) const;
     /// The object of a line; nullopt if it is the last line, and cut off.
     std::optional<Object> parse(std::string_view line, TextInput& in);
+    std::optional<ReadError> read_lines(TextInput& in);
     std::optional<ReadError> read_line(std::string_view line, TextInput& in);
+    /// first: the text that has been taken from `in` already.
+    std::optional<ReadError> read_jepsen(TextInput& in, std::string first);
+    void read_object(Object json, std::string_view line);
     void read_header(Object json, std::string_view line);
     void read_config(Object json);
     void read_unknown(Object json);
     void read_op(Object json);
+    /// Any op of a client but a send, which may name the isolation level of its process.
+    void read_reader_op(Object json, std::string_view f);
     ValueId value(Json json);
     KeyId key(Json json) { return history_.names.key(json_fields::text(json, "key")); }
 
@@ -94,7 +100,8 @@ private:
     std::uint32_t line_ = 0;
     std::int64_t ops_promised_ = absent;
     bool has_header_ = false;
-    bool transactional_ = false;
+    Isolation isolation_ = Isolation::read_committed;  // of the header
+    std::vector<Isolation> isolations_;                // by process
     // State of the op being read.
     simdjson::dom::parser parser_;
     std::vector<SendMop> mops_;

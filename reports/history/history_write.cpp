@@ -16,10 +16,11 @@ namespace {
 
 class Writer {
 public:
-    explicit Writer(const History& history) : history_{history} {}
+    explicit Writer(const History& history)
+        : history_{history}, reads_uncommitted_(history.names.process_count()) {}
 
-    /// The header line.
-    std::string header() {
+    /// The header line. ops: their number, or `absent`.
+    std::string header(std::int64_t ops) {
         line_.clear();
         const Config& config = history_.config;
         append(R"({{"format":"brokersim-history/1","config":{{"acks":"{}","idempotent":{})",
@@ -28,7 +29,8 @@ public:
             std::visit([&](auto member) { setting(key.name, member); }, key.member);
         }
         unknown(config.unknown);
-        append(R"(}},"ops":{})", history_.ops().size());
+        line_ += '}';
+        number("ops", ops);
         for (const auto& [name, label] : header_labels) {
             if (const std::string& text = history_.header.*label; !text.empty()) {
                 append(R"(,"{}":{})", name, json_quoted(text));
@@ -50,9 +52,10 @@ public:
         if (op.kind == OpKind::ignored) {
             line_ += json_quoted(history_.names.free_text(history_.fact_of(op).text));
         } else {
-            append(R"("{}")", word_for(op.kind));
+            append(R"("{}")", op.is_transactional ? send_offsets_word : word_for(op.kind));
         }
         body(op);
+        isolation(op);
         number("time", op.time);
         return line_ += "}\n";
     }
@@ -90,6 +93,15 @@ private:
         line_ += R"(,"unknown":)";
         joined(unknown_words | std::views::filter(is_unknown),
                [&](auto& word) { line_ += json_quoted(word.first); });
+    }
+
+    /// A process keeps its isolation level until it names another one.
+    void isolation(const History::Op& op) {
+        if ((op.kind == OpKind::poll || op.kind == OpKind::committed) &&
+            op.reads_uncommitted != reads_uncommitted_[op.process]) {
+            reads_uncommitted_[op.process] = op.reads_uncommitted;
+            append(R"(,"isolation":"{}")", word_for(Isolation{op.reads_uncommitted}));
+        }
     }
 
     void number(const char* name, std::int64_t value) {
@@ -165,6 +177,8 @@ private:
             drain(op);
         } else if (is_group_kind(op.kind)) {
             group_op(op);
+        } else if (is_transaction_kind(op.kind)) {
+            named_text("transactional_id", op.details);
         } else if (op.kind == OpKind::partition || op.kind == OpKind::heal) {
             line_ += R"(,"nodes":)";
             joined(history_.listed(op), [&](std::uint32_t node) { append("{}", node); });
@@ -195,6 +209,7 @@ private:
         choice("idempotent", fields.idempotent);
         number("max_copies", fields.max_copies == 0 ? absent : fields.max_copies);
         choice("batch", fields.batch);
+        choice("transactional", fields.transactional);
     }
 
     void choice(const char* name, Choice choice) {
@@ -307,6 +322,7 @@ private:
     }
 
     const History& history_;
+    std::vector<bool> reads_uncommitted_;  // by process
     std::string line_;
 };
 
@@ -314,10 +330,14 @@ private:
 
 void write_history(const History& history, std::ostream& out) {
     Writer writer{history};
-    out << writer.header();
+    out << writer.header(std::ssize(history.ops()));
     for (const History::Op& op : history.ops()) {
         out << writer.op(op);
     }
+}
+
+std::string header_text(const History& history) {
+    return Writer{history}.header(absent);
 }
 
 std::string history_text(const History& history) {
@@ -326,7 +346,7 @@ std::string history_text(const History& history) {
 
 std::string history_text_within(const History& history, std::size_t bytes_max) {
     Writer writer{history};
-    std::string text = writer.header();
+    std::string text = writer.header(std::ssize(history.ops()));
     for (const History::Op& op : history.ops()) {
         text += writer.op(op);
         if (text.size() > bytes_max) {

@@ -27,17 +27,48 @@ template <>
 inline constexpr auto words_for<DurabilityMode> = durability_words;
 /// An op's `f`. An ignored op stores its own, and a failed drain differs only in its `type`.
 template <>
-inline constexpr auto words_for<OpKind> = std::to_array<std::string_view>(
-    {"send",    "poll",      "assign", "subscribe",   "drain", "crash",   "restart",
-     "leader",  "partition", "heal",   "hw",          "leo",   "replica", "budget_exceeded",
-     "deleted", "end",       "",       "drain",       "join",  "leave",   "handle",
-     "commit",  "committed", "reset",  "delete_group"});
+inline constexpr auto words_for<OpKind> = std::to_array<std::string_view>({"send",
+                                                                           "poll",
+                                                                           "assign",
+                                                                           "subscribe",
+                                                                           "drain",
+                                                                           "crash",
+                                                                           "restart",
+                                                                           "leader",
+                                                                           "partition",
+                                                                           "heal",
+                                                                           "hw",
+                                                                           "leo",
+                                                                           "replica",
+                                                                           "budget_exceeded",
+                                                                           "deleted",
+                                                                           "end",
+                                                                           "",
+                                                                           "drain",
+                                                                           "join",
+                                                                           "leave",
+                                                                           "handle",
+                                                                           "commit",
+                                                                           "committed",
+                                                                           "reset",
+                                                                           "delete_group",
+                                                                           "init_transactions",
+                                                                           "begin_transaction",
+                                                                           "commit_transaction",
+                                                                           "abort_transaction"});
+/// The `f` of a commit that is part of a transaction.
+inline constexpr std::string_view send_offsets_word = "send_offsets";
+
+enum class Isolation : std::uint8_t { read_committed, read_uncommitted };
+template <>
+inline constexpr std::array<std::string_view, 2> words_for<Isolation>{"read_committed",
+                                                                      "read_uncommitted"};
 
 template <class Enum>
 constexpr std::string_view word_for(Enum value) {
     return words_for<Enum>[std::to_underlying(value)];
 }
-static_assert(word_for(OpKind::delete_group) == "delete_group");
+static_assert(word_for(OpKind::abort_transaction) == "abort_transaction");
 
 /// The kind with that `f`; `ignored` if there is none.
 constexpr OpKind op_kind_named(std::string_view f) {
@@ -48,7 +79,12 @@ constexpr OpKind op_kind_named(std::string_view f) {
 
 /// Whether GroupOp describes ops of this kind.
 constexpr bool is_group_kind(OpKind kind) {
-    return kind == OpKind::assign || kind == OpKind::subscribe || kind >= OpKind::join;
+    return kind == OpKind::assign || kind == OpKind::subscribe ||
+           (kind >= OpKind::join && kind <= OpKind::delete_group);
+}
+
+constexpr bool is_transaction_kind(OpKind kind) {
+    return kind >= OpKind::init_transactions;
 }
 
 /// A key of the header's `config` that has a default.
@@ -73,6 +109,7 @@ inline constexpr auto optional_config_keys = std::to_array<ConfigKey>({
     {"compacted", &Config::compacted},
     {"leaders_recorded", &Config::leaders_recorded},
     {"offsets_retention_ms", &Config::offsets_retention_ms, 0, 3'153'600'000'000},  // a century
+    {"transactional", &Config::transactional},
 });
 
 inline constexpr std::array unknown_words{

@@ -2,16 +2,23 @@
 #include "reports/history/pairing.h"
 
 #include "reports/history/send_fields.h"
+#include "reports/history/transactions.h"
 
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
+#include <bit>
 #include <limits>
 #include <utility>
 
 namespace brokersim::reports {
 
 namespace {
+
+auto bytes_of(KeyId key, ValueId value) {
+    return std::bit_cast<std::array<char, 8>>(std::array{key, value});
+}
 
 class Pairer {
 public:
@@ -55,7 +62,7 @@ private:
 
     void on_completion(std::uint32_t position) {
         const History::Op& op = history_.ops()[position];
-        std::uint32_t send = find_open_equal(op);
+        std::uint32_t send = open_[op.process].empty() ? none : find_open_equal(op);
         if (send == none) {
             send = latest_open(op.process);
             if (send != none) {
@@ -84,7 +91,7 @@ private:
             auto const index = static_cast<std::uint32_t>(pairing_.messages.size());
             std::uint32_t& head = pairing_.message_of_value[mop.value];
             if (head != none) {
-                shared_values_.push_back(index);
+                shared_values_.push_back(mop.value);
             }
             pairing_.messages.push_back(
                 {.key = mop.key, .value = mop.value, .send = send, .next = head});
@@ -203,24 +210,21 @@ private:
     }
 
     [[gnu::noinline]] std::optional<Malformed> first_double_send() {
+        if (shared_values_.empty()) {
+            return std::nullopt;
+        }
+        std::vector<bool> is_shared(pairing_.message_of_value.size());
+        for (ValueId const value : shared_values_) {
+            is_shared[value] = true;
+        }
         std::optional<Malformed> flaw;
-        for (std::uint32_t const index : shared_values_) {
+        for (std::uint32_t index = 0; index < pairing_.messages.size(); ++index) {
             const Message& message = pairing_.messages[index];
-            if (message.send == none) {
-                continue;
-            }
-            for (std::uint32_t other = message.next; other != none;
-                 other = pairing_.messages[other].next) {
-                if (pairing_.messages[other].key != message.key) {
-                    continue;
-                }
-                std::uint32_t const op = first_op(index);
-                if (!flaw || op < flaw->op) {
-                    flaw = Malformed{op, fmt::format("message {} of {} is sent twice",
+            if (message.send != none && is_shared[message.value] && !pairing_.share(index) &&
+                (!flaw || first_op(index) < flaw->op)) {
+                flaw = {first_op(index), fmt::format("message {} of {} is sent twice",
                                                      history_.names.value_text(message.value),
                                                      history_.names.key_text(message.key))};
-                }
-                break;
             }
         }
         return flaw;
@@ -242,7 +246,7 @@ private:
     std::vector<std::vector<std::uint32_t>> open_;  // by process: invoked sends, latest last
     std::vector<std::uint32_t> drained_;            // by key: the position of its drain, or none
     std::uint32_t first_drain_ = none;
-    std::vector<std::uint32_t> shared_values_;  // messages whose value was already in use
+    std::vector<ValueId> shared_values_;  // each time that a value was already in use
 };
 
 /// Whether each value occurs in only one op, or in one invocation and one later completion of the
@@ -281,18 +285,39 @@ bool each_value_is_sent_once(const History& history) {
 
 std::uint32_t Pairing::add_unsent(KeyId key, ValueId value) {
     auto const index = static_cast<std::uint32_t>(messages.size());
-    messages.push_back({.key = key, .value = value, .next = message_of_value[value]});
-    message_of_value[value] = index;
+    std::uint32_t const other = std::exchange(message_of_value[value], index);
+    messages.push_back({.key = key, .value = value, .next = other});
+    if (other != none) {
+        share(other);
+    }
     return index;
 }
 
+bool Pairing::share(std::uint32_t message) {
+    auto const bytes = bytes_of(messages[message].key, messages[message].value);
+    bool const is_new = shared_.intern({bytes.data(), bytes.size()}) == message_of_shared_.size();
+    if (is_new) {
+        message_of_shared_.push_back(message);
+    }
+    return is_new;
+}
+
+std::uint32_t Pairing::find_shared(KeyId key, ValueId value) const {
+    auto const bytes = bytes_of(key, value);
+    TextId const id = shared_.find({bytes.data(), bytes.size()});
+    return id == Texts::missing ? none : message_of_shared_[id];
+}
+
 std::optional<Malformed> pair_sends(const History& history, Pairing& pairing) {
-    return Pairer{history, pairing}.run();
+    std::optional<Malformed> const twice = Pairer{history, pairing}.run();
+    std::optional<Malformed> const stray =
+        history.has_transactions() ? find_transactions(history, pairing) : std::nullopt;
+    return twice ? twice : stray;
 }
 
 std::optional<Malformed> find_double_send(const History& history) {
     Pairing pairing;
-    return each_value_is_sent_once(history) ? std::nullopt : pair_sends(history, pairing);
+    return each_value_is_sent_once(history) ? std::nullopt : Pairer{history, pairing}.run();
 }
 
 }  // namespace brokersim::reports

@@ -6,7 +6,8 @@
 namespace brokersim::reports {
 
 /// Merges the fields of a send: the completion overrides the invocation, and both override the
-/// config. `acks`, `idempotent` and `batch` are always set. One position may be History::none.
+/// config. `acks`, `idempotent` and `batch` are always set, and `transactional` only if a line has
+/// it. One position may be History::none.
 [[gnu::always_inline]] inline SendFields fields_of_send(const History& history,
                                                         std::uint32_t invoked,
                                                         std::uint32_t completed) {
@@ -27,6 +28,8 @@ namespace brokersim::reports {
         fields.idempotent =
             given.idempotent == Choice::unset ? fields.idempotent : given.idempotent;
         fields.batch = given.batch == Choice::unset ? fields.batch : given.batch;
+        fields.transactional =
+            given.transactional == Choice::unset ? fields.transactional : given.transactional;
     };
     take_from(invoked);
     take_from(completed);

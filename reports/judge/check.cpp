@@ -59,8 +59,7 @@ int check(const std::string& path, TextInput& in, CheckOutput output, std::ostre
     auto history = read_history(in, name, cut, &equal);
     if (!history) {
         err << history.error().text << '\n';
-        return history.error().kind == ReadError::Kind::transactional ? exit_unsupported
-                                                                      : exit_cannot_judge;
+        return exit_cannot_judge;
     }
     if (!cut.empty()) {
         err << cut << "; the rest is judged\n";

@@ -107,6 +107,11 @@ std::string report_text(const Judgement& judgement, const Trust& trust) {
     for (Code const code : all_codes) {
         append_findings(out, judgement, code, trust);
     }
+    if (const TransactionAccount& all = judgement.transactions; all.total() > 0) {
+        broker::append_text(
+            out, "transactions {} = committed {} + aborted {} + unknown {} (visible {})\n",
+            all.total(), all.committed, all.aborted, all.unknown, all.visible);
+    }
     out += groups_text(judgement.groups) + trust_text(judgement, trust);
     const Sums& s = judgement.sums;
     broker::append_text(out,

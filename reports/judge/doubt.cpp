@@ -75,7 +75,18 @@ constexpr std::array all_advice{
     Advice{Code::two_owners,
            "if both are instances of one static member, give them the same \"member\""},
     Advice{Code::zombie_commit,
-           "if the commit was sent before the rebalance, record its \"invoke\""}};
+           "if the commit was sent before the rebalance, record its \"invoke\""},
+    Advice{Code::uncommitted_read,
+           "if the consumer has isolation.level=read_uncommitted, say so with \"isolation\"; write "
+           "the \"invoke\" of a commit before you send it"},
+    Advice{Code::fenced_commit,
+           "if the commit or the first init_transactions was sent earlier, record its \"invoke\""},
+    Advice{Code::input_skipped,
+           "after an abort, the loop must go back to its committed offsets; \"handle\" also the "
+           "inputs that have no output"},
+    Advice{Code::input_repeated,
+           "the loop must send its offsets with the generation in which it polled, and begin at "
+           "stable offsets"}};
 
 /// Whether the header or the ops already rule out the cause that the advice for `code` suggests.
 bool is_ruled_out(const History& history, Code code) {
@@ -92,6 +103,35 @@ bool is_ruled_out(const History& history, Code code) {
         return config.idempotent || seen.attempts || config.unknown.retries == Choice::yes;
     }
     return code == Code::poll_nonmonotonic ? seen.positions : seen.log_content;
+}
+
+std::string transaction_caveats(const History& history, const Judgement& judgement) {
+    if (!history.has_transactions()) {
+        auto const may_be_torn = [&](const History::Op& op) {
+            return op.kind == OpKind::send && op.type == OpType::info && op.count > 1 &&
+                   history.sends(op).front().key != history.sends(op).back().key;
+        };
+        return judgement.count(Code::recovered) > 0 &&
+                       std::ranges::any_of(history.ops(), may_be_torn)
+                   ? "transactions not stated: a send to several keys may be stored in part; if "
+                     "it is a transaction, say \"transactional\":true in \"config\" of the header\n"
+                   : "";
+    }
+    std::string text;
+    for (auto const& [code, advice] :
+         {std::pair{Code::lost_acked,
+                    "a drain must read up to the high watermark; the last stable offset, which a "
+                    "read_committed consumer gives as the end, may be lower"},
+          {Code::aborted_read,
+           "if the consumer has isolation.level=read_uncommitted, say so with \"isolation\""},
+          {Code::commit_lost,
+           "if the OffsetFetch does not wait for stable offsets, give it "
+           "\"isolation\":\"read_uncommitted\""}}) {
+        if (judgement.count(code) > 0) {
+            text += fmt::format("{}: {}\n", code_name(code), advice);
+        }
+    }
+    return text;
 }
 
 /// Advice for findings that the clients' own settings may explain, and for what was not judged.
@@ -111,6 +151,7 @@ std::string caveats(const History& history, const Judgement& judgement) {
             "again, or the network has held back an earlier attempt; \"attempts\" of a send, or "
             "an idempotent producer, would decide it\n";
     }
+    text += transaction_caveats(history, judgement);
     if (judgement.sums.below_start > 0 && !config.retention && !config.compacted &&
         !evidence_of(history).log_content) {
         text += fmt::format(

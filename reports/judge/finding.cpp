@@ -29,7 +29,8 @@ constexpr auto code_words = std::to_array<CodeWords>({
     {"DUPLICATE",
      "message {key} {value} is at offsets {offsets}, more often than its attempts explain"},
     {"ABORTED_READ",
-     "message {key} {value} was reported as not written, but was read at offset {offset}"},
+     "message {key} {value} was reported as not written or aborted, but was read at offset "
+     "{offset}"},
     {"PHANTOM", "record {key} {value} at offset {offset} was sent by no client in this history"},
     {"WRONG_PARTITION", "record {key} {value} at offset {offset} was sent to {sent_key}"},
     {"READ_BEFORE_SEND", "message {key} {value} was read at offset {offset} before it was sent"},
@@ -67,7 +68,8 @@ constexpr auto code_words = std::to_array<CodeWords>({
     {"RECOVERED", "message {key} {value} had an unknown outcome and was stored"},
     {"LOST_EXCUSED", "message {key} {value} was lost, which is legal here"},
     {"UNSEEN",
-     "message {key} {value} was acknowledged (offset {offset}) but no client read that offset"},
+     "message {key} {value} was acknowledged or committed (offset {offset}) but no client read "
+     "that offset"},
     {"VACUOUS", "nothing was acknowledged and nothing was read"},
     {"REMOVED", "message {key} {value} is no longer in the log: compaction may have removed it"},
     {"REWIND_ALLOWED",
@@ -117,6 +119,21 @@ constexpr auto code_words = std::to_array<CodeWords>({
     {"REPEATED_BY_REWIND",
      "{key}: group {group} repeated {range}: {process} moved the offset back (op {op})"},
     {"SUBSCRIBER_GAP", "{key}: no subscriber received {range}, although they read on both sides"},
+    {"UNCOMMITTED_READ",
+     "message {key} {value} was read at offset {offset} by {process} (op {op}) before its "
+     "transaction began to commit{cycle}"},
+    {"TORN_TRANSACTION",
+     "the transaction of {process} (op {op}) is partly visible: {visible_key} {visible_value} was "
+     "read, but readers passed {key} {value}"},
+    {"FENCED_COMMIT",
+     "{process} committed its transaction (op {op}), although {other} had taken over the "
+     "transactional id {transactional_id} (op {other_op})"},
+    {"INPUT_SKIPPED",
+     "{key}: no committed transaction of group {group} handled offset {offset}, although {process} "
+     "committed a higher one (op {op})"},
+    {"INPUT_REPEATED",
+     "{key}: two committed transactions of group {group} handled offset {offset}, one of {other} "
+     "(op {other_op}) and one of {process} (op {op})"},
 });
 static_assert(code_words.size() == code_count);
 
@@ -160,6 +177,11 @@ std::string placeholder_text(const Finding& finding, std::string_view name) {
     }
     if (name == "position") {
         return number("offset") < 0 ? "no offset" : fmt::format("offset {}", number("offset"));
+    }
+    if (name == "cycle") {
+        return finding.field("cycle_with")->values.front().kind == Datum::Kind::null
+                   ? ""
+                   : ", or another message was: the transactions read from each other in a cycle";
     }
     const Field* const field = finding.field(name);
     if (field != nullptr && name == "group" && field->values.front().kind == Datum::Kind::null) {
@@ -339,6 +361,11 @@ void write_json(std::ostream& out, const Judgement& judgement) {
     out << R"(,"accounting":{)" << sums << '}';
     if (!judgement.groups.empty()) {
         out << R"(,"groups":)" << groups_json(judgement.groups);
+    }
+    if (const TransactionAccount& all = judgement.transactions; all.total() > 0) {
+        out << fmt::format(
+            R"(,"transactions":{{"committed":{},"aborted":{},"unknown":{},"visible":{}}})",
+            all.committed, all.aborted, all.unknown, all.visible);
     }
     out << '}';
 }

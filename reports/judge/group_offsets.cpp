@@ -25,14 +25,21 @@ GroupOffsets::GroupOffsets(const Tables& tables, const ReadableLogs& logs,
     // A call without an invocation may be visible before its line, but not before the previous
     // commit or deletion of its process has ended.
     std::map<ProcessId, std::uint32_t> previous;
+    std::vector<std::pair<const Call*, std::uint32_t>> writes;  // each with that position
     for (const Call& call : group.calls) {
         const History::Op& op = history_.ops()[call.last_op()];
-        if (op.kind != OpKind::commit && op.kind != OpKind::delete_group) {
-            continue;
+        if (op.kind == OpKind::commit || op.kind == OpKind::delete_group) {
+            std::uint32_t const earliest = std::exchange(previous[op.process], call.last_op());
+            writes.emplace_back(&call, call.invoked != none ? call.invoked : earliest);
         }
-        std::uint32_t const earliest = std::exchange(previous[op.process], call.last_op());
-        std::uint32_t const visible_from = call.invoked != none ? call.invoked : earliest;
-        OpType const outcome = outcome_of(history_, call);
+    }
+    if (group.has_transactions) {
+        std::ranges::stable_sort(writes, {}, [&](auto& write) { return end_of(*write.first); });
+    }
+    for (const auto& [written, visible_from] : writes) {
+        const Call& call = *written;
+        const History::Op& op = history_.ops()[call.last_op()];
+        OpType const outcome = tables.outcome_of(call);
         if (op.kind == OpKind::commit) {
             knows_commits_ |= tables.roster.roles()[op.process].consumes;
             add_commit(call, visible_from);
@@ -52,8 +59,19 @@ GroupOffsets::GroupOffsets(const Tables& tables, const ReadableLogs& logs,
     }
 }
 
+std::uint32_t GroupOffsets::end_of(const Call& call) const {
+    if (!history_.ops()[call.began()].is_transactional || tables_.outcome_of(call) != OpType::ok) {
+        return call.last_op();
+    }
+    std::uint32_t const index = tables_.pairing.transaction_of(call.began());
+    const Transaction& transaction = tables_.pairing.transactions[index];
+    return std::max(call.last_op(), transaction.status == Status::acked
+                                        ? transaction.last_op
+                                        : tables_.visibilities[index].first_read);
+}
+
 void GroupOffsets::add_commit(const Call& call, std::uint32_t visible_from) {
-    OpType const outcome = outcome_of(history_, call);
+    OpType const outcome = tables_.outcome_of(call);
     if (outcome == OpType::fail) {
         return;
     }
@@ -61,10 +79,16 @@ void GroupOffsets::add_commit(const Call& call, std::uint32_t visible_from) {
     auto const asked = history_.key_offsets(history_.ops()[call.began()]);
     auto const answered = offsets_of(history_, call);
     has_blind_commit_ |= answered.empty() && outcome == OpType::info;
+    if (op.is_transactional) {
+        std::uint32_t const commit =
+            tables_.pairing.transactions[tables_.pairing.transaction_of(call.began())]
+                .commit_invoked;
+        visible_from = commit == none ? visible_from : commit;
+    }
     OffsetWrite write{.op = call.last_op(),
                       .visible_from = visible_from,
                       .invoked = call.began(),
-                      .acknowledged = outcome == OpType::ok ? call.completed : none,
+                      .acknowledged = outcome == OpType::ok ? end_of(call) : none,
                       .author = tables_.roster.roles()[op.process].consumes
                                     ? Author::member
                                     : Author::administrator};
@@ -123,7 +147,11 @@ bool GroupOffsets::has_committed(KeyId key, std::uint32_t before) const {
     return found != partitions_.end() && found->second.first_commit < before;
 }
 
-Origin GroupOffsets::explain(KeyId key, const OffsetRead& given, Source source, Progress progress) {
+Origin GroupOffsets::explain(KeyId key, OffsetRead given, Source source, Progress progress) {
+    // A commit returns before its markers are written, and only a stable read waits for them.
+    if (group_.has_transactions && history_.ops()[given.ended].reads_uncommitted) {
+        given.began = 0;
+    }
     // Without real-time order, any write may precede the read and none must.
     bool const realtime = history_.config.realtime;
     OffsetRead const read = realtime ? given : OffsetRead{given.low, given.high, 0, none};

@@ -25,7 +25,7 @@ public:
 
     /// Finds the write behind a read, or adds an anomaly. Requires reads in the order of their end.
     /// Progress: whether the group has received a record of the key.
-    Origin explain(KeyId key, const OffsetRead& read, Source source, Progress progress);
+    Origin explain(KeyId key, OffsetRead given, Source source, Progress progress);
     /// Whether a commit of the key was acknowledged before that op.
     [[nodiscard]] bool has_committed(KeyId key, std::uint32_t before) const;
     /// Whether the history lists the commits of the members.
@@ -41,6 +41,8 @@ private:
         bool is_read = false;
     };
 
+    /// The last op of a call; for the offsets of a committed transaction, the op that shows that.
+    [[nodiscard]] std::uint32_t end_of(const Call& call) const;
     void add_commit(const Call& call, std::uint32_t visible_from);
     void add_write(KeyId key, OffsetWrite write);
     /// Adds the deletions that the partition lacks, which precede all its later writes.

@@ -84,8 +84,9 @@ void Roster::find_roles(const History& history) {
         }
         role.subscribes |= op.kind == OpKind::subscribe;
         role.assigns |= op.kind == OpKind::assign;
-        role.consumes |= op.kind != OpKind::commit && op.kind != OpKind::committed &&
-                         op.kind != OpKind::delete_group;
+        role.consumes |=
+            op.is_transactional || (op.kind != OpKind::commit && op.kind != OpKind::committed &&
+                                    op.kind != OpKind::delete_group);
         role.needs_group |= needs_group(op);
         has_commits_ |= op.kind == OpKind::commit;
         if (TextId const name = history.membership_of(op).group; name != none) {
@@ -140,7 +141,8 @@ void Roster::collect_calls(const History& history) {
     for (const Role& role : roles_) {
         current.push_back(role.group);
     }
-    std::map<std::tuple<std::uint32_t, ProcessId, OpKind>, std::vector<std::uint32_t>> open;
+    // By group, process, kind, and whether the call is transactional.
+    std::map<std::tuple<std::uint32_t, ProcessId, OpKind, bool>, std::vector<std::uint32_t>> open;
     for (std::uint32_t position = 0; position < history.ops().size(); ++position) {
         const History::Op& op = history.ops()[position];
         std::uint32_t& index = current[op.process];
@@ -150,7 +152,9 @@ void Roster::collect_calls(const History& history) {
         if (op.kind != OpKind::poll && history.membership_of(op).group != none) {
             index = group_named(history.membership_of(op).group);
         }
-        std::vector<std::uint32_t>& invocations = open[{index, op.process, op.kind}];
+        groups_[index].has_transactions |= op.is_transactional;
+        std::vector<std::uint32_t>& invocations =
+            open[{index, op.process, op.kind, op.is_transactional}];
         if (op.type == OpType::invoke) {
             invocations.push_back(position);
             continue;

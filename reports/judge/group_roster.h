@@ -25,6 +25,7 @@ struct ConsumerGroup {
     std::vector<ProcessId> assumed;  // processes that never name the group
     bool has_polls = false;
     bool has_handling = false;
+    bool has_transactions = false;  // one has sent offsets
 };
 
 class Roster {
@@ -64,11 +65,6 @@ private:
     std::uint32_t offsets_lost_ = none;
     bool has_commits_ = false;
 };
-
-/// The outcome of a call: `info` while it is open.
-[[nodiscard]] inline OpType outcome_of(const History& history, const Call& call) {
-    return call.completed == none ? OpType::info : history.ops()[call.completed].type;
-}
 
 /// The offsets of a commit: those of its last line, else those of its invocation.
 [[nodiscard]] inline std::span<const KeyOffset> offsets_of(const History& history,

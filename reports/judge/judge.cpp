@@ -13,7 +13,7 @@ namespace {
 constexpr std::array rules{
     message_rules, torn_batch,       disputed_offsets, offset_gap,
     read_above_hw, realtime_reorder, producer_reorder, poll_nonmonotonic_and_skip,
-    broker_rules,  generation_rules, subscriber_gap};
+    broker_rules,  generation_rules, subscriber_gap,   input_rules};
 
 /// Sorts the findings and sets the verdict. The judgement is packed.
 Judgement conclude(Findings findings, const Sums& sums) {
@@ -99,6 +99,7 @@ std::expected<Judgement, JudgeError> judge_packed(const History& history) {
         rule(tables, findings);
     }
     std::vector<GroupAccount> groups = follow_groups(tables, findings);
+    TransactionAccount const transactions = transaction_rules(tables, findings);
     if (!findings.has_anomaly()) {
         vacuous(tables, findings);
     }
@@ -109,6 +110,7 @@ std::expected<Judgement, JudgeError> judge_packed(const History& history) {
     }
     Judgement judgement = conclude(std::move(findings), sums);
     judgement.groups = std::move(groups);
+    judgement.transactions = transactions;
     if (judgement.verdict == Verdict::pass && final_read_gap(history).has_failed) {
         judgement.verdict = Verdict::inconclusive;
     }

@@ -31,7 +31,7 @@ public:
         : tables_{tables}, history_{tables.history}, group_{group}, findings_{findings} {
         for (const Call& call : group.calls) {
             const History::Op& op = history_.ops()[call.last_op()];
-            OpType const outcome = outcome_of(history_, call);
+            OpType const outcome = tables.outcome_of(call);
             commits_name_generations_ |=
                 op.kind == OpKind::commit && membership_of(history_, call).generation != absent;
             if (op.kind == OpKind::join && call.invoked != none) {
@@ -60,11 +60,12 @@ public:
             const History::Op& op = history_.ops()[call.last_op()];
             bool const names_generation =
                 op.kind == OpKind::join || op.kind == OpKind::assign || op.kind == OpKind::commit;
-            if (!names_generation || op.type != OpType::ok) {
+            if (!names_generation || tables_.outcome_of(call) != OpType::ok) {
                 continue;
             }
             if (membership_of(history_, call).generation == absent) {
-                if (op.kind == OpKind::commit && !commits_name_generations_) {
+                if (op.kind == OpKind::commit && !op.is_transactional &&
+                    !commits_name_generations_) {
                     on_bare_commit(call, op.process);
                 }
                 continue;
@@ -104,11 +105,12 @@ private:
         Witness second;
     };
 
-    /// Whether the commit gives the group an offset that stays until a deletion or expiry.
+    /// Whether the commit at once gives the group an offset that stays until a deletion or expiry.
     [[nodiscard]] bool stays(const Call& call) const {
-        return std::ranges::any_of(offsets_of(history_, call), [&](const KeyOffset& entry) {
-            return tables_.keys[entry.key].deleted == none;
-        });
+        return !history_.ops()[call.began()].is_transactional &&
+               std::ranges::any_of(offsets_of(history_, call), [&](const KeyOffset& entry) {
+                   return tables_.keys[entry.key].deleted == none;
+               });
     }
 
     std::size_t term_of(const Call& call, const History::Op& op) {

@@ -89,7 +89,7 @@ private:
             on_subscribe(call, op);
         } else if (changes_ownership(op)) {
             on_assign(call, op);
-        } else if (op.kind == OpKind::commit) {
+        } else if (op.kind == OpKind::commit && tables_.outcome_of(call) == OpType::ok) {
             on_commit(call, op);
         } else if (op.kind == OpKind::committed) {
             on_answer(call, op);
@@ -219,7 +219,8 @@ private:
             return;
         }
         bool const receives = op.kind == OpKind::poll || !group_.has_polls;
-        bool const handles = op.kind == OpKind::handle || !group_.has_handling;
+        bool const handles = (op.kind == OpKind::handle || !group_.has_handling) &&
+                             tables_.outcome_of(call) == OpType::ok;
         if (receives) {
             locate(call, op, part);
             settle(op, part.key, records.back().offset + 1);

@@ -98,7 +98,7 @@ private:
             report(Code::phantom, {first_read()});
         } else {
             findings_.add(Code::wrong_partition,
-                          {findings_.key(message_.key), findings_.sent_key(sent),
+                          {findings_.key(message_.key), findings_.key(sent, "sent_key"),
                            findings_.value("value", message_.value), first_read()});
         }
     }

@@ -53,12 +53,12 @@ void disputed_offsets(const Tables& tables, Findings& findings) {
 }
 
 /// Rule 14: the drain has nothing for a range of offsets between its log start and high watermark,
-/// in a log that is `contiguous` and not compacted. The range is GAP_ALLOWED instead if the
-/// recorder did not know the control entries. Skips drains that the oracle assembled from the
-/// disks: they lack entries without an intact copy, and other rules report those as lost.
+/// in a log that is `contiguous`, not compacted and without transactions. The range is GAP_ALLOWED
+/// instead if the recorder did not know the control entries. Skips drains that the oracle assembled
+/// from the disks: they lack entries without an intact copy, and other rules report those as lost.
 void offset_gap(const Tables& tables, Findings& findings) {
     const Config& config = tables.history.config;
-    if (!config.contiguous || config.compacted) {
+    if (!config.contiguous || config.compacted || !tables.pairing.transactions.empty()) {
         return;
     }
     Code const code = config.unknown.control == Choice::yes ? Code::gap_allowed : Code::offset_gap;

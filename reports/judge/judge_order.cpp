@@ -19,9 +19,9 @@ private:
     std::vector<std::int64_t> floors_;
 };
 
-/// Whether the response has a record of a log that was legally lost.
+/// Whether the response has a void record (J7).
 bool shows_void(const Tables& tables, const CompletedPoll& poll, KeyId key, const Record& record) {
-    if (!tables.keys[key].budget_after(std::min(poll.invoked, poll.op))) {
+    if (!poll.reads_uncommitted && !tables.keys[key].budget_after(poll.invoked)) {
         return false;
     }
     std::uint32_t const read = tables.pairing.find(key, record.value);

@@ -33,8 +33,9 @@ public:
     }
     [[nodiscard]] bool has_anomaly() const;
 
-    [[nodiscard]] Field key(KeyId key) const { return text("key", names_.key_text(key)); }
-    [[nodiscard]] Field sent_key(KeyId key) const { return text("sent_key", names_.key_text(key)); }
+    [[nodiscard]] Field key(KeyId key, std::string_view name = "key") const {
+        return text(name, names_.key_text(key));
+    }
     [[nodiscard]] Field value(std::string_view name, ValueId value) const {
         return {name, false, {datum(value)}};
     }
@@ -47,9 +48,9 @@ public:
     [[nodiscard]] static Field number(std::string_view name, std::int64_t number);
     [[nodiscard]] static Field numbers(std::string_view name,
                                        const std::vector<std::int64_t>& numbers);
+    [[nodiscard]] static Field text(std::string_view name, std::string_view text);
 
 private:
-    [[nodiscard]] static Field text(std::string_view name, std::string_view text);
     [[nodiscard]] Datum datum(ValueId value) const;  // no_value: null
 
     const Names& names_;
@@ -87,6 +88,12 @@ void replica_divergence(const History& history, std::span<const std::uint32_t> p
 void subscriber_gap(const Tables& tables, Findings& findings);
 /// Rules 28 and 29 share one walk over the generations of each group.
 void generation_rules(const Tables& tables, Findings& findings);
+
+// judge_transactions.cpp, judge_inputs.cpp
+/// Rules 30 to 32.
+[[nodiscard]] TransactionAccount transaction_rules(const Tables& tables, Findings& findings);
+/// Rules 33 and 34 share one walk over the calls of each group.
+void input_rules(const Tables& tables, Findings& findings);
 
 // judge_accounting.cpp
 /// Fills the sums; returns the identity that does not hold (A1 to A6), if any.

@@ -48,6 +48,9 @@ std::optional<Malformed> Tables::build() {
     if (history.config.compacted) {
         mark_removed();
     }
+    if (!pairing.transactions.empty()) {
+        see_transactions();
+    }
     return std::nullopt;
 }
 
@@ -116,7 +119,8 @@ void Tables::scan_group_op(const History::Op& op, std::uint32_t position) {
                     open_polls[op.process] = position;
                 } else {
                     std::uint32_t& open = open_polls[op.process];
-                    polls.push_back({position, open == none ? position : open});
+                    polls.push_back(
+                        {position, open == none ? position : open, op.reads_uncommitted});
                     open = none;
                 }
                 break;
@@ -191,6 +195,10 @@ void Tables::scan_group_op(const History::Op& op, std::uint32_t position) {
             case OpKind::restart:
             case OpKind::partition:
             case OpKind::heal:
+            case OpKind::init_transactions:
+            case OpKind::begin_transaction:
+            case OpKind::commit_transaction:
+            case OpKind::abort_transaction:
                 break;
         }
     }

@@ -3,7 +3,7 @@
 // Every offset that an op names gets a slot. A slot holds its first sighting in place and links
 // further ones, so that a healthy history costs 16 bytes per offset and one step per record. A
 // sighting is a distinct (offset, value) of one key, with flags for the kind of op that reported
-// it. The terms (J1 to J19) are defined in judge.h.
+// it. The terms (J1 to J23) are defined in judge.h.
 #pragma once
 
 #include "reports/history/pairing.h"
@@ -98,6 +98,14 @@ struct KeyTable {
 struct CompletedPoll {
     std::uint32_t op;
     std::uint32_t invoked;  // equal to `op` if the poll has no invocation
+    bool reads_uncommitted;
+};
+
+/// What readers show of a transaction (J22). Each member is `none` if there is no such thing.
+struct Visibility {
+    std::uint32_t first_read = none;  // the first op that read a message of it as committed
+    std::uint32_t shown = none;       // the first message of it that is visible
+    std::uint32_t passed = none;      // the first message of it that readers passed
 };
 
 class Tables {
@@ -119,6 +127,15 @@ public:
     std::int64_t ignored = 0;            // ops that no rule uses
     std::uint64_t records_with_hw = 0;   // polled records whose response has a high watermark
     bool is_polled_above_hw = false;
+    std::vector<Visibility> visibilities;  // by transaction
+    /// The first read of each message that came before the commit of its transaction (rule 30).
+    struct EarlyRead {
+        std::uint32_t message;
+        std::uint32_t op;
+        std::int64_t offset;
+        bool is_in_cycle = false;  // this read was too early, or another one of the cycle
+    };
+    std::vector<EarlyRead> uncommitted_reads;
 
     /// The messages that are not ordinary. An ordinary message is ACKED with an offset, was read
     /// there and nowhere else, is in the drain if its key has one, has no other flag but `excused`,
@@ -155,6 +172,11 @@ public:
     /// Whether the message was acked without an offset and never read, in a log whose start has
     /// moved.
     [[nodiscard]] bool is_unplaced(const Message& message) const;
+    /// Whether a transaction has committed (ok), has not (fail), or may have (info), by what its
+    /// producer was told or else by what readers show (J22).
+    [[nodiscard]] OpType outcome_of(std::uint32_t transaction) const;
+    /// The outcome of a call of a group. Offsets and handling share that of their transaction.
+    [[nodiscard]] OpType outcome_of(const Call& call) const;
     /// The key with the smallest name to which the value was sent; no_key if there is none.
     [[nodiscard]] KeyId smallest_sent_key(ValueId value) const;
 
@@ -249,6 +271,10 @@ public:
     [[nodiscard]] bool is_void(const KeyTable& key, const CompletedPoll& poll,
                                const Message& message, std::int64_t offset) const {
         const Send* const send = send_of(message);
+        if (poll.reads_uncommitted && send != nullptr && send->is_transactional &&
+            send->status != Status::acked) {
+            return true;
+        }
         std::uint32_t const sent = send == nullptr || send->invoked == none ? 0 : send->invoked;
         return key.budget_after(std::min(std::max(poll.invoked, sent), poll.op)) &&
                is_void_after_budget(key, message, offset);
@@ -279,12 +305,20 @@ private:
     void find_last_sent();
     void find_passed();
     /// Whether a consumer got a record below the offset and then, next, one above it; or, if
-    /// rebalances are known, one poll covered it. Requires that the key has no drain.
+    /// rebalances or its fetch offset are known, one poll covered it. Requires that the key has no
+    /// drain.
     [[nodiscard]] bool was_passed(const KeyTable& key, std::int64_t offset) const;
     // Flags messages that compaction may have removed (judge_compaction.cpp).
     void mark_removed();
     // Decides READ_BEFORE_SEND for messages that share a payload (judge_counted.cpp).
     void recount_early_reads();
+    // Defined in judge_transactions.cpp.
+    void see_transactions();
+    /// Adds to `dependencies` what a transaction reads from another one before its own commit.
+    void see_committed_read(std::uint32_t position, KeyId key, History::Range records,
+                            std::vector<EarlyRead>& dependencies);
+    void see_cycles(const std::vector<EarlyRead>& dependencies);
+    [[nodiscard]] bool is_passed(const Message& message, const Transaction& transaction) const;
 
     [[nodiscard]] bool is_void_after_budget(const KeyTable& key, const Message& message,
                                             std::int64_t offset) const;

@@ -68,7 +68,9 @@ void Tables::find_passed() {
                 }
                 previous = record.offset;
             }
-            if (history.config.unknown.rebalances != Choice::yes && part.records.count != 0) {
+            // A reader of uncommitted records covers also those that the others will not see.
+            if (part.records.count != 0 && !poll.reads_uncommitted &&
+                (history.config.unknown.rebalances != Choice::yes || part.from != absent)) {
                 auto const last =
                     std::ranges::max(history.records(part.records), {}, &Record::offset);
                 passed_[part.key].emplace_back(part.from == absent ? absent : part.from - 1,

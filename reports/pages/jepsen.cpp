@@ -2,12 +2,14 @@
 #include "reports/pages/jepsen.h"
 
 #include "files/escape.h"
+#include "reports/history/history_json.h"
 #include "reports/history/op_names.h"
 #include "reports/history/pairing.h"
 
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 #include <string_view>
 #include <vector>
 
@@ -73,7 +75,8 @@ public:
         : history_{history},
           processes_{history.names.process_count()},
           open_polls_(history.names.process_count(), none),
-          send_of_op_(history.ops().size(), none) {
+          send_of_op_(history.ops().size(), none),
+          is_member_(history.names.process_count()) {
         // Ignore errors: the pairing lists the ops of all sends even for a malformed history.
         (void)pair_sends(history, pairing_);
         process_of_send_.resize(pairing_.sends.size(), none);
@@ -86,6 +89,12 @@ public:
             }
         }
         number_keys();
+        for (const History::Op& op : history.ops()) {
+            if (is_group_kind(op.kind) && (op.kind >= OpKind::join || op.details != none)) {
+                is_member_[op.process] = true;
+            }
+        }
+        gather_transactions();
     }
 
     std::string text() {
@@ -94,11 +103,40 @@ public:
             const History::Op& op = history_.ops()[position];
             time_ = op.time == absent ? time_ : op.time;
             write(op, position);
+            for (auto [at, end] = bounds_.equal_range(position); at != end; ++at) {
+                transaction(at->second);
+            }
         }
         return std::move(text_);
     }
 
 private:
+    /// The sends that share the fate of a transaction, which are one operation.
+    struct Whole {
+        std::vector<const Send*> sends;
+        std::uint32_t last_op = 0;
+        std::uint32_t process = none;  // of Jepsen; none until its invocation is written
+    };
+
+    [[nodiscard]] bool is_in_whole(const Send& send) const {
+        return send.shares_fate &&
+               !pairing_.transactions[pairing_.transaction_of(send.first_op())].is_one_send;
+    }
+
+    void gather_transactions() {
+        for (const Send& send : pairing_.sends) {
+            if (is_in_whole(send)) {
+                Whole& whole = wholes_[pairing_.transaction_of(send.first_op())];
+                whole.sends.push_back(&send);
+                whole.last_op = std::max(whole.last_op, send.last_op());
+            }
+        }
+        for (const auto& [index, whole] : wholes_) {
+            bounds_.emplace(pairing_.transactions[index].began, index);
+            bounds_.emplace(std::max(whole.last_op, pairing_.transactions[index].last_op), index);
+        }
+    }
+
     void number_keys() {
         const Names& names = history_.names;
         for (KeyId key = 0; key < names.key_count(); ++key) {
@@ -113,10 +151,21 @@ private:
         }
     }
 
+    [[nodiscard]] bool counts_retries() const {
+        return history_.config.unknown.retries != Choice::yes;
+    }
+
     void head() {
         const Header& header = history_.header;
         text_ += fmt::format("; scenario {}, seed {}\n", edn_quoted(header.scenario),
                              edn_quoted(header.seed));
+        History settings;
+        settings.config = history_.config;
+        settings.config.acks = Acks::all;  // each send names what differs
+        settings.config.idempotent = settings.config.transactional = false;
+        settings.config.network_dup = 0;
+        settings.config.unknown = {counts_retries() ? Choice::no : Choice::yes, Choice::yes};
+        text_ += "; " + header_text(settings);
         for (std::uint32_t i = 0; i < by_name_.size(); ++i) {
             text_ += fmt::format("; key {} is {}\n", i,
                                  edn_quoted(history_.names.key_text(by_name_[i])));
@@ -197,6 +246,9 @@ private:
             case OpKind::budget_exceeded:
                 nemesis("budget-exceeded", fact_text(op));
                 break;
+            case OpKind::deleted:
+                nemesis("deleted", fact_text(op));
+                break;
             case OpKind::partition:
                 nemesis("partition", nodes_text(op));
                 break;
@@ -210,7 +262,6 @@ private:
             case OpKind::hw:
             case OpKind::leo:
             case OpKind::replica:
-            case OpKind::deleted:
             case OpKind::end:
             case OpKind::ignored:
             case OpKind::failed_drain:
@@ -219,37 +270,85 @@ private:
             case OpKind::commit:
             case OpKind::committed:
             case OpKind::delete_group:
+            case OpKind::init_transactions:
+            case OpKind::begin_transaction:
+            case OpKind::commit_transaction:
+            case OpKind::abort_transaction:
                 break;  // Jepsen's format has no operation for these
         }
     }
 
     [[nodiscard]] std::string mops(const History::Op& op, bool with_offsets) const {
-        std::string out = "[";
+        std::string out;
         for (const SendMop& mop : history_.sends(op)) {
             std::string value = value_text(mop.value);
             if (with_offsets) {
                 value = mop.offset == absent ? fmt::format("[nil {}]", value)
                                              : fmt::format("[{} {}]", mop.offset, value);
             }
-            out +=
-                fmt::format("{}[:send {} {}]", out.size() > 1 ? " " : "", numbers_[mop.key], value);
+            out += fmt::format("{}[:send {} {}]", out.empty() ? "" : " ", numbers_[mop.key], value);
         }
-        return out + "]";
+        return out;
+    }
+
+    /// What the judge needs to know of a send, beyond the header.
+    [[nodiscard]] std::string settings_of(const Send& send) const {
+        std::string text = send.is_transactional ? ", :transactional true" : "";
+        if (send.acks == Acks::one) {
+            text += R"(, :acks "1")";
+        }
+        constexpr std::uint32_t copies_max = 1'000'000'000;  // of the history format
+        if (send.copies_max != (counts_retries() ? 1 : unlimited)) {
+            text += fmt::format(", :max_copies {}", std::min(send.copies_max, copies_max));
+        }
+        return text;
+    }
+
+    static OpType type_of(Status status) {
+        return status == Status::acked    ? OpType::ok
+               : status == Status::failed ? OpType::fail
+                                          : OpType::info;
+    }
+
+    /// Writes the invocation at the first call, and the completion at the second.
+    void transaction(std::uint32_t index) {
+        Whole& whole = wholes_[index];
+        const Transaction& of = pairing_.transactions[index];
+        bool const invokes = whole.process == none;
+        whole.process = invokes ? processes_.take(of.process) : whole.process;
+        std::vector<std::string> all;
+        for (const Send* const send : whole.sends) {
+            all.push_back(mops(history_.ops()[send->last_op()], !invokes));
+        }
+        OpType const type = invokes ? OpType::invoke : type_of(of.status);
+        client_line(type, whole.process, "send", fmt::format("[{}]", fmt::join(all, " ")),
+                    client_name(of.process), ", :transactional true");
+        if (!invokes) {
+            processes_.give_back(of.process, whole.process, type);
+        }
     }
 
     void send(const History::Op& op, std::uint32_t position) {
         std::uint32_t const index = send_of_op_[position];
+        const Send& sent = pairing_.sends[index];
+        if (is_in_whole(sent)) {
+            return;
+        }
         std::string const client = client_name(op.process);
         std::uint32_t& process = process_of_send_[index];
         if (process == none) {
             process = processes_.take(op.process);
-            client_line(OpType::invoke, process, "send", mops(op, false), client);
+            client_line(OpType::invoke, process, "send", "[" + mops(op, false) + "]", client,
+                        settings_of(sent));
         }
         if (op.type == OpType::invoke) {
             return;
         }
-        OpType const type = pairing_.sends[index].handed ? OpType::info : op.type;
-        client_line(type, process, "send", mops(op, type == OpType::ok), client);
+        OpType const type = sent.handed                                  ? OpType::info
+                            : sent.is_transactional && !sent.shares_fate ? type_of(sent.status)
+                                                                         : op.type;
+        client_line(type, process, "send",
+                    "[" + mops(op, type == OpType::ok || sent.shares_fate) + "]", client);
         processes_.give_back(op.process, process, type);
     }
 
@@ -268,7 +367,9 @@ private:
         if (open == none) {
             invoke_poll(op);
         }
-        client_line(op.type, open, "poll", responses(op), client_name(op.process));
+        client_line(op.type, open, "poll", responses(op), client_name(op.process),
+                    fmt::format("{}{}", is_member_[op.process] ? ", :member true" : "",
+                                op.reads_uncommitted ? ", :isolation :read_uncommitted" : ""));
         processes_.give_back(op.process, open, op.type);
         open = none;
     }
@@ -323,7 +424,7 @@ private:
         client_line(OpType::invoke, process, "poll", "[[:poll]]", client);
         client_line(OpType::ok, process, "poll",
                     fmt::format("[[:poll {{{} {}}}]]", numbers_[op.key], pairs(drain.records)),
-                    client);
+                    client, fmt::format(", :start {}, :hw {}", drain.start, drain.hw));
     }
 
     void nemesis(std::string_view f, std::string_view value) {
@@ -368,6 +469,9 @@ private:
     Processes processes_;
     std::vector<std::uint32_t> open_polls_;  // by client: Jepsen's process, or none
     std::vector<std::uint32_t> send_of_op_;  // index into pairing_.sends, by op position
+    std::vector<bool> is_member_;            // by client: of a consumer group
+    std::map<std::uint32_t, Whole> wholes_;  // by transaction
+    std::multimap<std::uint32_t, std::uint32_t> bounds_;  // their first and last ops
     // Each send's Jepsen process; none until its invocation is written.
     std::vector<std::uint32_t> process_of_send_;
     std::vector<KeyId> by_name_;

@@ -21,12 +21,14 @@
 //               begins a new process: Jepsen expects the offsets that one process polls to grow.
 //   drain       the same as Jepsen's final polls: a new process assigns the key, seeks to the start
 //               and polls all of it. The client is "drain", or "oracle" if no client could read.
-//   crash, restart, leader, partition, heal, budget_exceeded   two :info of process :nemesis.
+//   crash, restart, leader, partition, heal, budget_exceeded, deleted   two :info of :nemesis.
+//   transaction one :send with all its messages, from its begin to its end.
 //   A completion without invocation gets one right before it.
-// Jepsen's format cannot express the following, so its checker knows less or rejects a legal run:
-// duplicates from retries without idempotence, losses that acks "1" or an exceeded budget excuse,
-// watermarks, log ends and replicas, corrupt records, deleted topics, a log start above zero, and a
-// consumer that continues from its old position after a poll of unknown outcome.
+// Jepsen's format cannot express the following, so its checker rejects some legal runs. Further
+// keys state them for `brokersim check`: the header in a comment; :acks, :max_copies and
+// :transactional of a send; :isolation of a poll, and :member if a group may move its consumer;
+// :start and :hw of a drain. The export drops watermarks, log ends, replicas, corrupt records, the
+// offsets of groups and the fencing of producers.
 //
 // Source: jepsen-io/jepsen, jepsen.tests.kafka (operations) and jepsen.history (pairs, processes).
 #pragma once

@@ -20,9 +20,9 @@ constexpr RuleRow rows[] = {
     {"HANG", "A worker process did not end."},
 
     // The anomalies that the judge finds in the clients' history.
-    {"LOST_ACKED", "An acknowledged message is gone."},
+    {"LOST_ACKED", "An acknowledged message, or one of a committed transaction, is gone."},
     {"DUPLICATE", "A message has more copies than its attempts explain."},
-    {"ABORTED_READ", "A message that definitely failed was read."},
+    {"ABORTED_READ", "A message that definitely failed, or whose transaction aborted, was read."},
     {"PHANTOM", "A value that no client sent was read."},
     {"WRONG_PARTITION", "A value was read from a partition to which it was not sent."},
     {"READ_BEFORE_SEND", "A message was read before it was sent."},
@@ -53,6 +53,13 @@ constexpr RuleRow rows[] = {
     {"ZOMBIE_COMMIT",
      "A commit was acknowledged although a later generation had been assigned before it was "
      "sent."},
+    {"UNCOMMITTED_READ", "A message was read before its transaction began to commit."},
+    {"TORN_TRANSACTION", "Only part of a transaction is visible."},
+    {"FENCED_COMMIT",
+     "A producer committed although another one had taken over its transactional id."},
+    {"INPUT_SKIPPED",
+     "A read-process-write loop committed past an input that no committed transaction handled."},
+    {"INPUT_REPEATED", "Two committed transactions of a read-process-write loop handled one input."},
 };
 // clang-format on
 

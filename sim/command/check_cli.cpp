@@ -25,6 +25,8 @@ constexpr const char* format_help =
   key    topic and partition          type   invoke, then ok, fail (certainly not stored) or info
   value  the message, best unique     drain  the final read of one partition, [start, hw)
 
+`check` also reads the history.edn of Jepsen's or Maelstrom's Kafka workload.
+
 Two lists do as well: what was sent, with its answers, and what was received.
 
   brokersim check --csv sent.csv received.txt
@@ -34,8 +36,8 @@ print. For any other list, name its format:
 
 )";
 constexpr const char* exit_help =
-    "Exit codes: 0 pass, 1 fail, 6 inconclusive, 75 out of memory, 77 transactions, 125 not "
-    "readable.";
+    "Exit codes: 0 pass, 1 fail, 6 inconclusive, 75 out of memory, 77 aborted messages in "
+    "lists without --read-committed, 125 not readable.";
 
 /// The options that describe one input list: the sent or the received messages.
 struct ListWords {
@@ -64,8 +66,8 @@ void add_check_command(CommandLine& line) {
     static ListWords sent{"--sent"};
     static ListWords received{"--received"};
     static bool json = false;
-    CLI::App& check_app =
-        line.add("check", "judge what clients recorded: a history (JSON Lines), or two lists", [] {
+    CLI::App& check_app = line.add(
+        "check", "judge what clients recorded: a history (JSON Lines or EDN), or two lists", [] {
             OutputStream out{json ? print_json : print_text};
             auto const output = json ? reports::CheckOutput::json : reports::CheckOutput::text;
             if (lists.empty()) {

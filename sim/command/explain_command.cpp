@@ -7,6 +7,7 @@
 #include "reports/diagnosis/explain.h"
 #include "reports/diagnosis/group_explanation.h"
 #include "reports/history/history_json.h"
+#include "reports/history/unknowns.h"
 #include "reports/judge/group_report.h"
 #include "reports/pages/exports.h"
 #include "reports/pages/jepsen.h"
@@ -90,18 +91,17 @@ ExitCode export_history(const std::string& path, const std::string& format) {
     }
     TextInput input{path};
     std::string cut;
-    auto const history = reports::read_history(input, path, cut);
+    auto history = reports::read_history(input, path, cut);
     if (!history) {
         warn("{}", history.error().text);
-        return history.error().kind == reports::ReadError::Kind::transactional
-                   ? ExitCode::unsupported
-                   : ExitCode::cannot_judge;
+        return ExitCode::cannot_judge;
     }
     if (!cut.empty()) {
         warn("{}; the rest is exported", cut);
     }
     std::ostringstream text;
     if (format == "jepsen") {
+        reports::infer_unknowns(*history);
         text << reports::jepsen_edn(*history);
     } else {
         reports::write_history(*history, text);

@@ -21,6 +21,7 @@ std::vector<std::string_view> ids_of(Code code) {
     switch (code) {
         case Code::lost_acked:
         case Code::read_then_lost:
+        case Code::torn_transaction:
             return {"B2"};
         case Code::duplicate:
             return {"B3", "B4"};
@@ -29,6 +30,8 @@ std::vector<std::string_view> ids_of(Code code) {
         case Code::phantom:
         case Code::wrong_partition:
         case Code::read_before_send:
+        case Code::uncommitted_read:
+        case Code::fenced_commit:
             return {"B4"};
         case Code::corrupt_record:
         case Code::torn_batch:
@@ -61,6 +64,8 @@ std::vector<std::string_view> ids_of(Code code) {
         case Code::commit_lost:
         case Code::deletion_lost:
         case Code::phantom_offset:
+        case Code::input_skipped:
+        case Code::input_repeated:
             return {"G3"};
         case Code::two_owners:
             return {"G1"};
@@ -136,7 +141,7 @@ void collect_faults(const std::vector<ElementState>& elements, RunResult& result
         for (std::uint32_t const host : state.hosts) {
             line.target += fmt::format("{}n{}", line.target.empty() ? "" : ",", host + 1);
         }
-        if (names_members(element.target)) {
+        if (names_members(element.target) || element.kind->target == TargetUse::members) {
             line.target = element.target.text;
         }
         result.faults.push_back(std::move(line));

@@ -3,10 +3,10 @@
   instructions.py BROKERSIM [--accept] [--growth]
 
 Prints a JSON line each for the memory of a message, for `check` and for a standard run. Fails if
-one takes more than accepted, or if a heavy seed of a swarm or the findings of `check` take too much
-memory. --accept stores the figures. --growth also counts runs that are larger in one dimension, and
-fails if one of them grows faster than its limit, or if a long run takes too much memory for each
-message.
+one takes more than accepted, if transactions slow `check` down, or if a heavy seed of a swarm or
+the findings of `check` take too much memory. --accept stores the figures. --growth also counts runs
+that are larger in one dimension, and fails if one of them grows faster than its limit, or if a long
+run takes too much memory for each message.
 """
 
 import contextlib
@@ -104,6 +104,62 @@ def history(messages, drained):
                        mops=[{"f": "send", "key": "t/0", "value": value(offset), **more}])
     yield line(process="drain", type="ok", f="drain", key="t/0", start=0, hw=drained,
                records=[[offset, value(offset)] for offset in range(drained)])
+
+
+def transactions(count, sends=1, is_loop=False):
+    """The lines of transactions, of which every tenth aborts, and of their drains. Those of a loop
+    also read and handle an input for each send, and send its offset."""
+    def line(f, process="p", kind="ok", **members):
+        return json.dumps({"process": process, "type": kind, "f": f, **members}) + "\n"
+
+    def call(f, **members):
+        return [line(f, kind=kind, **members) for kind in ("invoke", "ok")]
+
+    yield json.dumps({"format": "brokersim-history/1",
+                      "config": {"acks": "all", "idempotent": True}}) + "\n"
+    yield from call("init_transactions", transactional_id="p")
+    logs, batch, offset = {"in/0": [], "t/0": []}, [], 0
+    for number in range(count):
+        if is_loop and not batch:
+            first = len(logs["in/0"])
+            batch = [[i, f"0f3a91bc/2/{i}"] for i in range(first, first + sends)]
+            logs["in/0"] += batch
+            for at, value in batch:
+                yield line("send", "source",
+                           mops=[{"f": "send", "key": "in/0", "value": value, "offset": at}])
+            yield line("poll", mops=[{"f": "poll", "records": {"in/0": batch}}])
+        yield line("begin_transaction")
+        sent = [[at, f"0f3a91bc/1/{at}"] for at in range(offset, offset + sends)]
+        offset += sends + 1
+        for at, value in sent:
+            for kind, more in (("invoke", {}), ("ok", {"offset": at})):
+                yield line("send", kind=kind,
+                           mops=[{"f": "send", "key": "t/0", "value": value, **more}])
+        if is_loop:
+            yield line("handle", group="g", records={"in/0": batch})
+            yield from call("send_offsets", group="g", offsets={"in/0": batch[-1][0] + 1})
+        yield from call("abort_transaction" if number % 10 == 5 else "commit_transaction")
+        if number % 10 != 5:
+            logs["t/0"] += sent
+            batch = []
+    for key, end in (("in/0", len(logs["in/0"])), ("t/0", offset)):
+        yield line("drain", "drain", key=key, start=0, hw=end, records=logs[key])
+
+
+def transactions_keep_pace(brokersim):
+    """The instructions of `check` for an operation, against those of a history without them."""
+    def per_operation(lines):
+        lines = list(lines)
+        return (measure(brokersim, "check", "-", text="".join(lines))[0] - start) / len(lines)
+
+    start, limit = measure(brokersim, "check", "-", text="".join(history(1, 1)))[0], 2
+    plain = per_operation(history(5000, 5000))
+    times = {name: round(per_operation(lines) / plain, 2)
+             for name, lines in (("producer", transactions(800, 5)),
+                                 ("loop", transactions(1000, is_loop=True)))}
+    print(json.dumps({"name": "check with transactions", "times_the_instructions": times,
+                      "limit": limit}))
+    return max(times.values()) <= limit
 
 
 def checked_history(brokersim):
@@ -237,6 +293,9 @@ def main():
         passed = False
     if not heavy_seeds_fit(brokersim):
         print(f"a seed of a swarm takes more than {SEED_MIB_MAX} MiB", file=sys.stderr)
+        passed = False
+    if not transactions_keep_pace(brokersim):
+        print("check takes too many instructions for transactions", file=sys.stderr)
         passed = False
     if not findings_fit(brokersim):
         print("check takes too much memory for its findings, or misses some", file=sys.stderr)

@@ -59,7 +59,7 @@ def test_aborted(tmp_path):
 
 
 def test_transactional_history():
-    """The way that the refusal names finds an aborted record."""
+    """An aborted record is found, whether or not the history calls its send a transaction."""
     def history(config):
         mops = [[{"f": "send", "key": "t/0", "value": value}] for value in "ab"]
         return run("check", "-", input="\n".join(map(json.dumps, [
@@ -70,11 +70,9 @@ def test_transactional_history():
             {"process": "drain", "type": "ok", "f": "drain", "key": "t/0", "start": 0, "hw": 4,
              "records": [[0, "a"], [2, "b"]]}])))
 
-    refused = history({"transactional": True})
-    assert refused.returncode == 77 and 'write "contiguous":false' in refused.stderr, \
-        "the refusal names a way"
-    judged = history({"contiguous": False})
-    assert "ABORTED_READ 1" in judged.stdout and "GAP" not in judged.stdout, "which works"
+    for config in ({"transactional": True}, {"contiguous": False}):
+        judged = history(config)
+        assert "ABORTED_READ 1" in judged.stdout and "GAP" not in judged.stdout
 
 
 def test_tools_of_kafka(tmp_path):

@@ -19,6 +19,7 @@ endfunction()
 
 brokersim_fuzzer(wire_fuzzer wire_fuzzer.cpp wire LINK broker::protocol broker::partition)
 brokersim_fuzzer(recovery_fuzzer recovery_fuzzer.cpp recovery LINK broker::wal)
+brokersim_fuzzer(history_fuzzer history_fuzzer.cpp history LINK brokersim::check)
 # libFuzzer on the scenario parser, with every source of the parser instrumented:
 #   cmake --preset fuzz && cmake --build --preset fuzz --target scenario_fuzz
 #   build/fuzz/tests/fuzz/scenario_fuzz -max_total_time=600 FINDINGS tests/fuzz/corpus

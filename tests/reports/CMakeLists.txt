@@ -1,13 +1,14 @@
 # A unit of its own: its Json is another type than that of the tests.
 add_library(reference_judge STATIC
-    reference_judge.cpp reference_node_rules.cpp reference_rules.cpp reference_unknown.cpp)
+    reference_judge.cpp reference_node_rules.cpp reference_rules.cpp reference_unknown.cpp
+    reference_transactions.cpp)
 target_link_libraries(reference_judge PUBLIC tested_reports)
 target_precompile_headers(reference_judge REUSE_FROM broker_base)
 brokersim_compile_fast(reference_judge)
 
 brokersim_test(test_reports
     SOURCES history_generator.cpp legal_history.cpp group_model.cpp judge_groups_test.cpp
-            group_explanation_test.cpp
+            group_explanation_test.cpp transaction_model.cpp edn_test.cpp
             judge_datadriven_test.cpp judge_property_test.cpp judge_mistakes_test.cpp
             matching_test.cpp ordinary_messages_test.cpp
             packed_findings_test.cpp bugs_test.cpp triage_test.cpp final_reads_test.cpp

@@ -127,11 +127,40 @@ TEST_CASE("check: the verdict is the exit code, the object the last line", "[che
     CHECK(failed.err.ends_with("to reproduce it:\n    ./dev run check -\n"));
 }
 
-TEST_CASE("check: transactions are not judged", "[check]") {
-    std::string const text = R"({"format":"brokersim-history/1",)"
-                             R"("config":{"acks":"all","idempotent":true,"transactional":true}})";
+TEST_CASE("check: a send is torn only if the history calls it a transaction", "[check]") {
+    std::string const ops = R"(
+{"process":1,"type":"info","f":"send","mops":[{"f":"send","key":"x","value":1},)"
+                            R"({"f":"send","key":"y","value":2}]}
+{"process":"drain","type":"ok","f":"drain","key":"x","start":0,"hw":2,"records":[[0,1]]}
+{"process":"drain","type":"ok","f":"drain","key":"y","start":0,"hw":2,"records":[]})";
+    std::string const config = head.substr(0, head.find('}'));
 
-    CHECK(check(text).code == 77);
+    auto const unstated = check(head + ops, CheckOutput::text);
+    auto const stated = check(config + R"(,"transactional":true}})" + ops, CheckOutput::text);
+
+    CHECK(unstated.code == 0);
+    CHECK(unstated.out.contains(R"(say "transactional":true)"));
+    CHECK(stated.code == 1);
+    CHECK(stated.out.contains("TORN_TRANSACTION 1"));
+}
+
+TEST_CASE("check: a payload that is sent again after an abort is no aborted read", "[check]") {
+    std::string text = head;
+    for (const char* end : {"abort", "commit", "abort"}) {
+        text += std::string{R"(
+{"process":1,"type":"ok","f":"begin_transaction"}
+{"process":1,"type":"ok","f":"send","mops":[{"f":"send","key":"x","value":"pay"}]}
+{"process":1,"type":"ok","f":")"} +
+                end + R"(_transaction"})";
+    }
+    text += R"(
+{"process":2,"type":"ok","f":"assign","keys":["x"],"isolation":"read_uncommitted"}
+{"process":2,"type":"ok","f":"poll","mops":[{"f":"poll","records":{"x":[[0,"pay"],[2,"pay"]]}}]}
+{"process":"drain","type":"ok","f":"drain","key":"x","start":0,"hw":6,"records":)";
+
+    CHECK(check(text + R"([[2,"pay"]]})").code == 0);
+    CHECK(check(text + R"([[2,"pay"],[4,"pay"]]})").code == 1);
+    CHECK(check(text + "[]}").code == 1);
 }
 
 TEST_CASE("check: a file that cannot be read cannot be judged", "[check]") {

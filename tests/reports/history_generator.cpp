@@ -14,7 +14,8 @@ namespace {
 
 class Wild {
 public:
-    explicit Wild(std::uint64_t seed) : dice_{seed} {}
+    Wild(std::uint64_t seed, bool has_transactions)
+        : dice_{seed}, has_transactions_{has_transactions} {}
 
     std::string history() {
         Json config{{"acks", acks()}, {"idempotent", dice_.chance(50)}};
@@ -29,7 +30,15 @@ public:
         maybe(config, 15, "retention", true);
         maybe(config, 15, "compacted", true);
         maybe(config, 30, "unknown", some_unknown(dice_));
-        int const count = 2 + dice_.below(9);
+        int count = 2 + dice_.below(9);
+        if (has_transactions_) {
+            maybe(config, 20, "transactional", true);
+            maybe(config, 10, "isolation", "read_uncommitted");
+            count *= 1 + dice_.below(4);
+            for (int const process : {1, 2}) {
+                ops_.push_back({{"process", process}, {"type", "ok"}, {"f", "begin_transaction"}});
+            }
+        }
         for (int i = 0; i < count; ++i) {
             ops_.push_back(op());
         }
@@ -76,6 +85,58 @@ private:
     }
 
     Json op() {
+        if (!has_transactions_) {
+            return plain_op();
+        }
+        if (dice_.chance(55)) {
+            return call();
+        }
+        Json op = plain_op();
+        if (op["f"] == "send") {
+            maybe(op, 10, "transactional", dice_.chance(50));
+        } else if (op["f"] == "poll") {
+            maybe(op, 20, "isolation", dice_.chance(50) ? "read_uncommitted" : "read_committed");
+            maybe(op, 30, "process", client());
+        }
+        return op;
+    }
+
+    Json call() {
+        static const std::vector<std::string> calls{"init_transactions",
+                                                    "init_transactions",
+                                                    "begin_transaction",
+                                                    "begin_transaction",
+                                                    "begin_transaction",
+                                                    "commit_transaction",
+                                                    "commit_transaction",
+                                                    "commit_transaction",
+                                                    "abort_transaction",
+                                                    "send_offsets",
+                                                    "send_offsets",
+                                                    "send_offsets",
+                                                    "handle",
+                                                    "handle",
+                                                    "handle",
+                                                    "rare"};
+        static const std::vector<std::string> rare{"commit", "delete_group", "reset"};
+        std::string f =
+            calls[static_cast<std::size_t>(dice_.below(static_cast<int>(calls.size())))];
+        f = f == "rare" ? rare[static_cast<std::size_t>(dice_.below(3))] : f;
+        Json op{{"process", client()}, {"type", dice_.chance(25) ? "invoke" : outcome()}, {"f", f}};
+        if (f == "init_transactions") {
+            op["transactional_id"] = dice_.chance(90) ? "x" : "y";
+        } else if (f == "handle") {
+            op["type"] = "ok";
+            op["records"] = {{key(), records(3)}};
+        } else if (!f.ends_with("_transaction")) {
+            op["group"] = "g";
+            op["to"] = "latest";
+            maybe(op, f == "delete_group" ? 0 : 100, "offsets", Json{{key(), 1 + offset()}});
+        }
+        return op;
+    }
+
+    Json plain_op() {
         int const roll = dice_.below(100);
         if (roll < 45) {
             return send();
@@ -141,7 +202,7 @@ private:
 
     /// Mostly a value not sent before; now and then any.
     Json fresh() {
-        if (dice_.chance(6)) {
+        if (dice_.chance(has_transactions_ ? 1 : 6)) {
             return value();
         }
         int const v = next_value_++;
@@ -229,6 +290,7 @@ private:
     }
 
     Dice dice_;
+    bool has_transactions_;
     std::vector<Json> ops_;
     int next_value_ = 0;
 };
@@ -254,7 +316,42 @@ void collect_numbers(Json& json, std::vector<Json*>& places) {
 }  // namespace
 
 std::string wild_history(std::uint64_t seed) {
-    return Wild{seed}.history();
+    return Wild{seed, false}.history();
+}
+
+std::string wild_transactions(std::uint64_t seed) {
+    return Wild{seed, true}.history();
+}
+
+std::string entangled_transactions(std::uint64_t seed) {
+    Dice dice{seed};
+    int const count = 2 + dice.below(5);
+    std::vector<Json> ops;
+    auto const add = [&](int process, const char* type, const char* f, const Json& mop = {}) {
+        ops.push_back({{"process", process}, {"type", type}, {"f", f}});
+        if (!mop.is_null()) {
+            ops.back()["mops"] = {mop};
+        }
+    };
+    for (int i = 0; i < count; ++i) {
+        add(i, "ok", "begin_transaction");
+        add(i, "ok", "send", {{"f", "send"}, {"key", std::to_string(i)}, {"value", i}});
+    }
+    for (int i = 0; i < count; ++i) {
+        if (dice.chance(10)) {
+            add(i, "invoke", "commit_transaction");
+        }
+        for (int reads = dice.below(3); reads > 0; --reads) {
+            int const other = dice.below(count);
+            add(i, "ok", "poll",
+                {{"f", "poll"},
+                 {"records", {{std::to_string(other), Json::array({Json::array({0, other})})}}}});
+        }
+        add(i, dice.chance(80) ? "ok" : dice.chance(50) ? "info" : "fail", "commit_transaction");
+    }
+    return print(
+        {{"format", "brokersim-history/1"}, {"config", {{"acks", "all"}, {"idempotent", true}}}},
+        ops);
 }
 
 std::string mutated(const std::string& history, std::uint64_t seed, int count) {

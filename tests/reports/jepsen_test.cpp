@@ -278,6 +278,9 @@ TEST_CASE("jepsen: the operations have the format of its Kafka workload", "[jeps
     std::string const expected =
         R"(; scenario "", seed "")"
         "\n"
+        R"(; {"format":"brokersim-history/1","config":{"acks":"all","idempotent":false,)"
+        R"("unknown":["rebalances"]}})"
+        "\n"
         R"(; key 0 is "t/0")"
         "\n"
         R"(; key 1 is "t/1")"
@@ -316,7 +319,7 @@ TEST_CASE("jepsen: the operations have the format of its Kafka workload", "[jeps
         R"(:client "drain"})"
         "\n"
         R"({:index 11, :time 9, :type :ok, :process 2, :f :poll, :value [[:poll {1 [[7 )"
-        R"("m"]]}]], :client "drain"})"
+        R"("m"]]}]], :start 7, :hw 8, :client "drain"})"
         "\n";
     CHECK(reports::jepsen_edn(history) == expected);
 }

@@ -7,6 +7,7 @@
 #include "reports/judge.h"
 
 #include <catch2/catch.hpp>
+#include <nlohmann/json.hpp>
 #include <rapidcheck.h>
 
 #include <algorithm>
@@ -30,7 +31,10 @@ std::string judge_text(const std::string& text) {
             return note.code == reports::Code::subscriber_gap;
         });
     }
-    return judgement ? reports::to_json(*judgement) : judgement.error().text;
+    return judgement ? reports::to_json(*judgement)
+           : judgement.error().kind == reports::JudgeError::Kind::malformed
+               ? "malformed"
+               : judgement.error().text;
 }
 
 /// Runs `compare(seed)` for n seeds; the base seed comes from rapidcheck, and so from RC_PARAMS.
@@ -44,9 +48,34 @@ void for_seeds(std::uint64_t usual, std::function<void(std::uint64_t)> const& co
     }));
 }
 
+/// Removes what the reference does not know: the findings about groups, and what follows from them.
+void forget_groups(std::string& found, std::string& expected) {
+    auto judged = nlohmann::json::parse(found, nullptr, false);
+    auto referred = nlohmann::json::parse(expected, nullptr, false);
+    if (!judged.is_object() || !referred.is_object() || judged.erase("groups") == 0) {
+        return;
+    }
+    auto const erase = [](nlohmann::json& list, reports::Code first, reports::Code last) {
+        return std::erase_if(list.get_ref<nlohmann::json::array_t&>(), [&](const auto& finding) {
+            reports::Code const code =
+                *std::ranges::find(reports::all_codes, finding["code"].template get<std::string>(),
+                                   reports::code_name);
+            return code >= first && code <= last;
+        });
+    };
+    erase(judged["notes"], reports::Code::group_skip, reports::Code::subscriber_gap);
+    if (erase(judged["anomalies"], reports::Code::group_skip, reports::Code::zombie_commit) > 0) {
+        erase(referred["notes"], reports::Code::vacuous, reports::Code::vacuous);
+        referred["verdict"] = "FAIL";
+    }
+    found = judged.dump();
+    expected = referred.dump();
+}
+
 void agree(const std::string& history) {
-    std::string const expected = reference_judge(history);
-    std::string const found = judge_text(history);
+    std::string expected = reference_judge(history);
+    std::string found = judge_text(history);
+    forget_groups(found, expected);
     if (expected != found) {
         RC_LOG() << history << "reference " << expected << "\njudge     " << found << "\n";
         RC_FAIL("the judges differ");
@@ -76,9 +105,52 @@ TEST_CASE("judge: finds nothing wrong with legal histories", "[judge][property]"
     });
 }
 
+TEST_CASE("judge: agrees with the reference on random transactions", "[judge][property]") {
+    for_seeds(2000, [](std::uint64_t seed) { agree(wild_transactions(seed)); });
+    for_seeds(500, [](std::uint64_t seed) { agree(entangled_transactions(seed)); });
+}
+
+TEST_CASE("judge: agrees with the reference on broken transactions", "[judge][property]") {
+    for_seeds(300, [](std::uint64_t seed) {
+        auto const bug = static_cast<TransactionBug>((seed + (seed >> 32U)) % 8);
+        agree(mutated(transactional_history(seed, bug), seed, static_cast<int>(seed % 3)));
+    });
+}
+
+TEST_CASE("judge: finds nothing wrong with legal transactions", "[judge][property]") {
+    for_seeds(2000, [](std::uint64_t seed) {
+        std::string const history = transactional_history(seed);
+        std::string const found = judge_text(history);
+        if (!found.contains(R"("anomalies":[],)")) {
+            RC_LOG() << history << found << "\n";
+            RC_FAIL("an anomaly in a legal history");
+        }
+    });
+}
+
+TEST_CASE("judge: each bug of transactions gets its code", "[judge]") {
+    using enum TransactionBug;
+    auto const [bug, code] =
+        GENERATE(table<TransactionBug, std::string>({{shows_aborted, "ABORTED_READ"},
+                                                     {shows_open, "UNCOMMITTED_READ"},
+                                                     {loses_committed, "LOST_ACKED"},
+                                                     {tears, "TORN_TRANSACTION"},
+                                                     {never_fences, "FENCED_COMMIT"},
+                                                     {keeps_aborted_offsets, "INPUT_SKIPPED"},
+                                                     {keeps_aborted_offsets, "PHANTOM_OFFSET"},
+                                                     {drops_offsets, "INPUT_REPEATED"},
+                                                     {drops_offsets, "COMMIT_LOST"}}));
+    int found = 0;
+    for (std::uint64_t seed = 0; seed < 1000 && found < 5; ++seed) {
+        found += judge_text(transactional_history(seed, bug)).contains(code) ? 1 : 0;
+    }
+    INFO(code);
+    CHECK(found == 5);
+}
+
 TEST_CASE("history: writing and reading back preserves ops and bytes", "[history][property]") {
     for_seeds(1000, [](std::uint64_t seed) {
-        std::istringstream in{wild_history(seed)};
+        std::istringstream in{seed % 2 == 0 ? wild_history(seed) : wild_transactions(seed)};
         auto const history = reports::read_history(in, "wild");
         if (!history) {
             return;

@@ -1,5 +1,6 @@
 // The terms of the rules, each as a loop over the whole history. The rules themselves are in
 // reference_rules.cpp and, where they are about brokers or readers, in reference_node_rules.cpp.
+// reference_transactions.cpp has all about transactions.
 #pragma once
 
 #include <nlohmann/json.hpp>
@@ -36,6 +37,26 @@ struct Msg {
     bool batch = false;
     std::string acks;
     Json pid, epoch, seq, process, record_key;
+    int txn = -1;         // the position at which its transaction began; -1: it has none
+    bool shares = false;  // the fate of that transaction
+    Json written_at;      // the offset in its completion, whatever the outcome
+};
+
+struct Txn {
+    Json process;
+    bool alone = false;  // it is one send
+    std::string told = "INDETERMINATE";
+    int last = -1;
+    int commit_invoked = -1;
+    int commit_answered = -1;
+};
+
+/// A call of a group.
+struct GroupCall {
+    int began;
+    int last;
+    std::string outcome;  // with that of its transaction
+    Json offsets;
 };
 
 struct Obs {
@@ -94,6 +115,7 @@ struct Reference {
     std::vector<Json> ops;
     std::vector<SendOp> sends;
     std::vector<Msg> msgs;
+    std::map<int, Txn> txns;  // by their first position
     std::vector<Obs> all_obs;
     std::vector<Obs> obs;  // not void
     std::map<std::string, Json> drains;
@@ -110,7 +132,7 @@ struct Reference {
     mutable std::map<std::string, std::set<Offset>> known_of;
 
     void add(int rule, std::vector<std::pair<std::string, Json>> fields) {
-        (rule <= 23 ? anomalies : notes).push_back({rule, std::move(fields)});
+        (rule <= 23 || rule >= 32 ? anomalies : notes).push_back({rule, std::move(fields)});
     }
 
     bool is(std::size_t pos, const char* f) const { return ops[pos]["f"] == f; }
@@ -150,6 +172,28 @@ struct Reference {
     void list_messages();
 
     bool double_send() const;
+
+    const Json& at(int pos) const { return ops[static_cast<std::size_t>(pos)]; }
+    /// The lines of a process with this `f` in [from, to).
+    std::vector<int> lines(const Json& process, const char* f, int from, int to) const;
+    int latest_begin(int pos) const;
+    int open_txn(int pos) const;
+    bool has_stray_call() const;
+    void find_transactions();
+    void decide_transaction(int began);
+    bool uncommitted(int pos) const;
+    std::vector<Obs> committed_reads(const Msg& m) const;
+    bool passed(const Msg& m) const;
+    std::string outcome(int began) const;
+    int fenced_by(const Json& process, int pos) const;
+    bool precedes_commit(int pos, int began) const;
+    /// The transaction that this read puts after that of `m`, or -1.
+    int dependent(const Msg& m, const Obs& read) const;
+    void early_read(const Msg& m);
+    void transaction_rules();
+    std::vector<GroupCall> calls(const std::string& f) const;
+    void input_rules(const std::string& key);
+    std::string transaction_sums() const;
 
     void observe();
 
@@ -207,6 +251,9 @@ struct Reference {
 
     bool is_void(const Obs& o) const {
         const Msg* m = msg(o.key, o.value);
+        if (m != nullptr && m->txn >= 0 && m->status != "ACKED" && uncommitted(o.pos)) {
+            return true;
+        }
         int const sent = m == nullptr || !m->has_inv ? 0 : m->inv;
         int const since = std::min(std::max(poll_inv.at(o.pos), sent), o.pos);
         return budget_after(since, o.key) && m != nullptr && m->status != "FAILED" &&

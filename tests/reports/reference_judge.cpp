@@ -40,7 +40,12 @@ const std::vector<std::string> codes{"",
                                      "VACUOUS",
                                      "REMOVED",
                                      "REWIND_ALLOWED",
-                                     "GAP_ALLOWED"};
+                                     "GAP_ALLOWED",
+                                     "UNCOMMITTED_READ",
+                                     "TORN_TRANSACTION",
+                                     "FENCED_COMMIT",
+                                     "INPUT_SKIPPED",
+                                     "INPUT_REPEATED"};
 
 /// "5" is the same value as 5.
 void unify(Json& value) {
@@ -63,7 +68,7 @@ void unify_values(Json& op) {
             }
         }
     }
-    if (op.contains("records")) {
+    if (op["f"] == "drain") {
         std::for_each(op["records"].begin(), op["records"].end(), [](Json& r) { unify(r[1]); });
     }
 }
@@ -365,6 +370,10 @@ std::string Reference::run(const std::string& text) {
     if (double_send()) {
         return "malformed";
     }
+    if (has_stray_call()) {
+        return "malformed";
+    }
+    find_transactions();
     collect_keys();
     observe();
     message_rules();
@@ -378,6 +387,7 @@ std::string Reference::run(const std::string& text) {
     }
     replica_rule();
     batch_rule();
+    transaction_rules();
     vacuous();
     bool unseen_or_vacuous = false;
     for (const Found& note : notes) {
@@ -387,7 +397,8 @@ std::string Reference::run(const std::string& text) {
                                 : unseen_or_vacuous ? "INCONCLUSIVE"
                                                     : "PASS";
     return "{\"v\":1,\"verdict\":\"" + verdict + "\",\"anomalies\":[" + print(anomalies) +
-           "],\"notes\":[" + print(notes) + "],\"accounting\":{" + accounting() + "}}";
+           "],\"notes\":[" + print(notes) + "],\"accounting\":{" + accounting() + "}" +
+           transaction_sums() + "}";
 }
 
 std::string reference_judge(const std::string& history) {

@@ -65,6 +65,11 @@ void Reference::poll_rules() {
                 return entry.first.first == op["process"] && (seek || !kept);
             });
         }
+        if (op["f"] == "reset" && op["type"] != "fail") {
+            for (const auto& [key, offset] : members(op, "offsets")) {
+                position.erase({op["process"], key});
+            }
+        }
         if (op["f"] != "poll") {
             continue;
         }
@@ -113,6 +118,16 @@ void Reference::poll_record(int pos, const Json& op, const Json& mop, const std:
     }
     if (o <= *prev) {
         add(12, {{"key", key}, {"process", op["process"]}, {"from", *prev}, {"to", o}});
+        return;
+    }
+    // The commits of its group decide where a member may begin.
+    bool const has_commits = std::ranges::any_of(
+        ops, [](const Json& one) { return one["f"] == "commit" || one["f"] == "send_offsets"; });
+    bool const is_member = std::ranges::any_of(ops, [&](const Json& one) {
+        return one["process"] == op["process"] &&
+               (one["f"] == "subscribe" || one["f"] == "handle" || one.contains("group"));
+    });
+    if (has_commits && is_member && since != pos && may_rewind(op["process"], since, pos)) {
         return;
     }
     std::set<Offset> skipped = known(key);

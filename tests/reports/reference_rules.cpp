@@ -152,7 +152,8 @@ void Reference::drained_rules(const std::string& key,
                               const std::map<Offset, std::set<Json>>& said) {
     const auto& records = drains.at(key)["records"];
     bool const from_disks = get(drains.at(key), "source", "").get<std::string>() == "oracle";
-    if (get(config, "contiguous", true).get<bool>() && !compacted() && !from_disks) {
+    if (get(config, "contiguous", true).get<bool>() && !compacted() && !from_disks &&
+        txns.empty()) {
         gaps(key, unknown("control") ? 31 : 14);
     }
     auto const is_lost_copy = [&](const Obs& o) {

@@ -81,7 +81,7 @@ bool Reference::removed(const Msg& m) const {
 }
 
 /// Whether one consumer was given a record below x and then, next, one above it; or, if
-/// rebalances are known, one poll covered x.
+/// rebalances or its fetch offset are known, one poll of committed records covered x.
 bool Reference::carried_over(const std::string& key, Offset x) const {
     std::map<Json, Offset> position;
     for (const Json& op : ops) {
@@ -96,6 +96,10 @@ bool Reference::carried_over(const std::string& key, Offset x) const {
                 position.erase(op["process"]);
             }
         }
+        if (op["f"] == "reset" && (op["type"] == "ok" || op["type"] == "info") &&
+            op["offsets"].contains(key)) {
+            position.erase(op["process"]);
+        }
         if (op["f"] != "poll" || op["type"] != "ok") {
             continue;
         }
@@ -106,11 +110,11 @@ bool Reference::carried_over(const std::string& key, Offset x) const {
                         continue;
                     }
                     Offset const o = r[0].get<Offset>();
-                    Offset const from =
-                        get(get(mop, "from", Json::object()), key.c_str(), x).get<Offset>();
+                    Json const from = get(get(mop, "from", Json::object()), key.c_str());
+                    bool const covers = from.is_null() ? !unknown("rebalances") : from <= x;
                     if ((position.contains(op["process"]) && position[op["process"]] < x &&
                          o > x) ||
-                        (!unknown("rebalances") && from <= x && o >= x)) {
+                        (covers && o >= x && !uncommitted(static_cast<int>(&op - ops.data())))) {
                         return true;
                     }
                     position[op["process"]] = o;
@@ -136,8 +140,9 @@ bool Reference::may_rewind(const Json& process, int since, int now) const {
         }
         subscribes = subscribes || op["f"] == "subscribe";
         assigns = assigns || op["f"] == "assign";
-        assigned = assigned || ((op["f"] == "subscribe" || op["f"] == "assign") && pos > since &&
-                                pos < now && (op["type"] == "ok" || op["type"] == "info"));
+        assigned =
+            assigned || ((op["f"] == "subscribe" || op["f"] == "assign" || op["f"] == "reset") &&
+                         pos > since && pos < now && (op["type"] == "ok" || op["type"] == "info"));
     }
     return !assigns || (subscribes && assigned);
 }

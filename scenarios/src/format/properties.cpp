@@ -162,7 +162,7 @@ std::vector<PropertyRow> with_rules() {
     return rows;
 }
 
-constexpr std::array<std::string_view, 29> anomalies = {
+constexpr std::array<std::string_view, 34> anomalies = {
     "LOST_ACKED",          "DUPLICATE",        "ABORTED_READ",         "PHANTOM",
     "WRONG_PARTITION",     "READ_BEFORE_SEND", "CORRUPT_RECORD",       "INCONSISTENT_OFFSET",
     "ACK_OFFSET_MISMATCH", "REALTIME_REORDER", "PRODUCER_REORDER",     "POLL_NONMONOTONIC",
@@ -170,7 +170,8 @@ constexpr std::array<std::string_view, 29> anomalies = {
     "HW_REGRESSION",       "HW_AHEAD",         "ACK_BEFORE_DURABLE",   "REPLICA_DIVERGENCE",
     "COMMITTED_TRUNCATED", "TORN_BATCH",       "ACKED_AFTER_DELETION", "GROUP_SKIP",
     "COMMIT_LOST",         "DELETION_LOST",    "PHANTOM_OFFSET",       "TWO_OWNERS",
-    "ZOMBIE_COMMIT",
+    "ZOMBIE_COMMIT",       "UNCOMMITTED_READ", "TORN_TRANSACTION",     "FENCED_COMMIT",
+    "INPUT_SKIPPED",       "INPUT_REPEATED",
 };
 
 struct EventRow {
