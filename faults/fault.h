@@ -218,6 +218,7 @@ enum class StallPart : std::uint8_t {
     process,   // everything, as under SIGSTOP
     handling,  // the application; heartbeats go on
     sync,      // it heartbeats, but sends no SyncGroup
+    end_txn,   // the network holds back its next EndTxn, and the client sends it again
 };
 
 enum class GroupAction : std::uint8_t {

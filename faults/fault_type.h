@@ -237,6 +237,13 @@ inline constexpr auto phase =
                           "the fault waits until its member joins, syncs, handles a record or "
                           "commits; any: until it runs"}
         .of("any joining syncing handling committing");
+inline constexpr auto part =
+    Argument<StallPart>{"part",
+                        "the whole process stalls, or only the application while heartbeats go on "
+                        "(handling), or the member heartbeats but sends no SyncGroup (sync), or "
+                        "the network holds back its next EndTxn while the client sends it again on "
+                        "another connection (end_txn)"}
+        .of("process handling sync end_txn");
 inline constexpr auto group =
     Name{"group", "name of the group; default: drawn"}.as(ValueType::text);
 

@@ -47,6 +47,7 @@ install(FILES ${here}/_brokersim DESTINATION share/zsh/vendor-completions)
 install(FILES ${here}/brokersim.fish DESTINATION share/fish/vendor_completions.d)
 install(DIRECTORY ${PROJECT_SOURCE_DIR}/scenarios/library
     ${PROJECT_SOURCE_DIR}/scenarios/regressions ${PROJECT_SOURCE_DIR}/scenarios/systems
+    ${PROJECT_SOURCE_DIR}/scenarios/live
     DESTINATION share/brokersim/scenarios FILES_MATCHING PATTERN "*.json" PATTERN "*.jsonc"
     PATTERN "*.jsonl" PATTERN own EXCLUDE)
 # The headers of some are scenarios.

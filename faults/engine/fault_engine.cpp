@@ -212,13 +212,15 @@ bool FaultEngine::try_armed(std::uint32_t element, std::uint32_t host) {
     // Resolve the fault's target again on each attempt, because roles change. The target `one`
     // accepts any broker that has the awaited work in flight.
     const Target& target = state.element.target;
-    std::vector<std::uint32_t> hosts = target.kind == TargetKind::one || names_members(target)
+    bool const strikes_members =
+        names_members(target) || state.element.kind->target == TargetUse::members;
+    std::vector<std::uint32_t> hosts = target.kind == TargetKind::one || strikes_members
                                            ? std::vector{host}
                                            : finder(state.random, state.source).hosts(target);
     if (!std::ranges::contains(hosts, host)) {
         return false;
     }
-    if (state.element.kind->target != TargetUse::none && !names_members(target)) {
+    if (state.element.kind->target != TargetUse::none && !strikes_members) {
         state.hosts = std::move(hosts);
     }
     watchers_.remove(element);

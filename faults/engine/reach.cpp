@@ -42,6 +42,10 @@ std::optional<std::uint32_t> MemberControl::group_named(std::string_view name) c
 
 std::vector<std::uint32_t> MemberControl::candidates(const Target& target,
                                                      MemberPhase phase) const {
+    if (target.kind == TargetKind::client) {
+        auto const member = static_cast<std::uint32_t>(run_.members.size()) + target.number - 1;
+        return is_in(member, phase) ? std::vector{member} : std::vector<std::uint32_t>{};
+    }
     std::vector<std::uint32_t> found;
     std::optional<std::uint32_t> const group = group_named(target.id);
     for (std::uint32_t member = 0; member < run_.members.size(); ++member) {
@@ -55,12 +59,21 @@ std::vector<std::uint32_t> MemberControl::candidates(const Target& target,
 }
 
 Target MemberControl::target_of(std::uint32_t member) const {
+    if (member >= run_.members.size()) {
+        std::uint32_t const number = client_of(member) + 1;
+        return {.kind = TargetKind::client,
+                .number = number,
+                .text = "client(p" + std::to_string(number) + ")"};
+    }
     return group_target(TargetKind::member, run_.groups[run_.members[member].group].name,
                         member / group_count() + 1);
 }
 
 std::uint32_t MemberControl::client_of(std::uint32_t member) const {
-    return static_cast<std::uint32_t>(run_.producers.size()) + run_.consumers + member;
+    auto const members = static_cast<std::uint32_t>(run_.members.size());
+    return member >= members
+               ? member - members
+               : static_cast<std::uint32_t>(run_.producers.size()) + run_.consumers + member;
 }
 
 std::uint32_t MemberControl::offsets_partition() const {

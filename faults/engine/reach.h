@@ -405,7 +405,8 @@ public:
 
 /// Acts on the members of consumer groups.
 ///
-/// `member` is an index into RunConfig::members, `group` one into RunConfig::groups. A member is a
+/// `group` is an index into RunConfig::groups. `member` counts through RunConfig::members, and then
+/// through the producers, of which the transactional ones are processes too. A member is a
 /// succession of instances, of which several run at once only if one was replaced while it stalled.
 class MemberControl {
 public:
@@ -422,6 +423,8 @@ public:
     /// Starts a new instance, unless the newest one runs unstalled.
     virtual void start(std::uint32_t member) = 0;
     virtual void stall(std::uint32_t member, StallPart part) = 0;
+    /// Holds back the next EndTxn until resume(), and then marks the fault `element` effective.
+    virtual void delay_end(std::uint32_t /*member*/, std::uint32_t /*element*/) { unsupported(); }
     /// Ends the stalls of all instances of the member.
     virtual void resume(std::uint32_t member) = 0;
     /// seed: chooses another subscription; none: all topics again, also for later instances.

@@ -18,8 +18,8 @@ public:
         for (std::uint32_t const member : struck_) {
             strike_(scene, member);
         }
-        scene.effective = !struck_.empty();
-        return scene.effective;
+        scene.effective = !struck_.empty() && scene[arg::part] != StallPart::end_txn;
+        return !struck_.empty();
     }
     bool end(FaultScene& scene) override {
         for (std::uint32_t const member : struck_) {
@@ -88,16 +88,22 @@ std::vector<FaultType> consumer_kinds() {
     return {
         on_members(
             {.name = "member_crash",
-             .text = "a member of a group dies: it neither commits nor leaves"},
+             .text = "a member of a group, or a transactional producer, dies: it neither commits "
+                     "nor leaves"},
             [](FaultScene& s, std::uint32_t member) { s.members->crash(member); }, start),
         on_members(
             {.name = "member_leave", .text = "a member closes gracefully and leaves its group"},
             [](FaultScene& s, std::uint32_t member) { s.members->leave(member); }, start),
         on_members(
             {.name = "member_stall",
-             .text = "a member stalls; after its session it returns as a zombie",
+             .text = "a member or a transactional producer stalls; after its session or its "
+                     "replacement it returns as a zombie",
              .args = {arg::part, arg::replaced}},
             [](FaultScene& s, std::uint32_t member) {
+                if (s[arg::part] == StallPart::end_txn) {
+                    s.members->delay_end(member, s.index);
+                    return;
+                }
                 s.members->stall(member, s[arg::part]);
                 if (s[arg::replaced]) {
                     s.members->start(member);

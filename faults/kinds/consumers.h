@@ -5,11 +5,6 @@
 
 namespace brokersim::arg {
 
-inline constexpr auto part =
-    Argument<StallPart>{"part",
-                        "the whole process stalls, or only the application while heartbeats go on "
-                        "(handling), or the member heartbeats but sends no SyncGroup (sync)"}
-        .of("process handling sync");
 inline constexpr Argument<bool> replaced{"replaced",
                                          "whether a new instance starts while the old one stalls"};
 inline constexpr auto group_action =

@@ -8,9 +8,16 @@ namespace brokersim {
 
 void add_live_command(CommandLine& line, ExitCode (*run)(const CommandLine&, const LiveCommand&)) {
     static LiveCommand command;
-    CLI::App& live_app =
-        line.add("live", "play a scenario on real brokers with real clients, and judge it",
-                 [&line, run] { return run(line, command); });
+    static std::vector<const CLI::Option*> of_cluster;
+    CLI::App& live_app = line.add(
+        "live", "play a scenario on real brokers with real clients, and judge it", [&line, run] {
+            for (const CLI::Option* const option : of_cluster) {
+                if (option->count() > 0 && !command.has_cluster()) {
+                    throw CLI::RequiresError(option->get_name(), "--cluster");
+                }
+            }
+            return run(line, command);
+        });
     live_app.add_option("scenario", command.scenarios, "files, folders or names")->required();
     live_app
         .add_option("--rounds", command.rounds, "how often to play it, with other random choices")
@@ -53,32 +60,35 @@ void add_live_command(CommandLine& line, ExitCode (*run)(const CommandLine&, con
                         "executable of the brokers (default: the brokerd of this build)");
 
     constexpr const char* group = "Brokers that already run";
-    CLI::Option* const cluster =
+    CLI::Option* const cluster = live_app
+                                     .add_option("--cluster", command.cluster,
+                                                 "HOST:PORT[,..] of any Kafka-compatible cluster")
+                                     ->group(group);
+    CLI::Option* const properties =
         live_app
-            .add_option("--cluster", command.cluster,
-                        "HOST:PORT[,..] of any Kafka-compatible cluster without authentication")
+            .add_option("-F,--properties", command.properties,
+                        "the file that kcat -F takes, for TLS and SASL; its bootstrap.servers "
+                        "are the default of --cluster")
             ->group(group);
     live_app
         .add_option(
             "--previous-brokerd", command.previous_brokerd,
             "executable of the brokers that the scenario starts in the version \"previous\"")
         ->check(CLI::ExistingFile)
-        ->excludes(cluster);
-    live_app
-        .add_option("--topic", command.topic,
-                    "an empty topic to write to (default: makes its own, and deletes them)")
-        ->needs(cluster)
-        ->group(group);
-    live_app.add_option("--rate", command.rate, "messages per second at most (default: 1000)")
-        ->check(CLI::Range(std::int64_t{1}, std::int64_t{10'000'000}))
-        ->needs(cluster)
-        ->group(group);
-    live_app
-        .add_option("--on", command.commands,
-                    "ACTION=COMMAND: how to kill, stop, start, pause or resume a broker; {node}, "
-                    "{host} and {port} stand for it")
-        ->needs(cluster)
-        ->group(group);
+        ->excludes(cluster, properties);
+    of_cluster = {
+        live_app
+            .add_option("--topic", command.topic,
+                        "an empty topic to write to (default: makes its own, and deletes them)")
+            ->group(group),
+        live_app.add_option("--rate", command.rate, "messages per second at most (default: 1000)")
+            ->check(CLI::Range(std::int64_t{1}, std::int64_t{10'000'000}))
+            ->group(group),
+        live_app
+            .add_option("--on", command.commands,
+                        "ACTION=COMMAND: how to kill, stop, start, pause or resume a broker; "
+                        "{node}, {host} and {port} stand for it")
+            ->group(group)};
 }
 
 }  // namespace brokersim

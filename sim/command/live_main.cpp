@@ -8,8 +8,8 @@
 int main(int argc, char** argv) {
     using namespace brokersim;
     return run_program([&] {
-        if (argc == 4 && argv[1] == member_word) {
-            run_member(argv[2], argv[3]);
+        if (argc == 3 && argv[1] == member_word) {
+            run_member(argv[2]);
         }
         name_program(argv[0]);  // argv[0] names `brokersim`, which starts this program
         CommandLine line{argc, argv};

@@ -4,17 +4,10 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 #include <ranges>
 #include <string>
 
 namespace brokersim {
-namespace {
-
-// An ApiVersions request: length 10, key 18, version 0, correlation id 1, empty client id.
-constexpr std::array<unsigned char, 14> api_versions{0, 0, 0, 10, 0, 18, 0, 0, 0, 0, 0, 1, 0, 0};
-
-}  // namespace
 
 std::string BrokerAddress::text() const {
     return host.contains(':') && host[0] != '[' ? fmt::format("[{}]:{}", host, port)
@@ -36,26 +29,6 @@ BrokerSocket::BrokerSocket(const BrokerAddress& broker, std::chrono::millisecond
     : timeout_{timeout} {
     stream_.expires_after(timeout_);
     stream_.connect(broker.host, std::to_string(broker.port));
-    is_connected_ = stream_.good();
-}
-
-bool BrokerSocket::send(broker::ByteSpan bytes) const {
-    stream_.clear();
-    stream_.expires_after(timeout_);
-    return stream_.write(reinterpret_cast<const char*>(bytes.data()), std::ssize(bytes)).good();
-}
-
-bool BrokerSocket::greet() const {
-    return send(std::as_bytes(std::span{api_versions}));
-}
-
-bool BrokerSocket::has_answer() const {
-    boost::system::error_code ignored;
-    return stream_.socket().available(ignored) > 0;
-}
-
-bool BrokerSocket::answers() const {
-    return !exchange(std::as_bytes(std::span{api_versions})).empty();
 }
 
 broker::Bytes BrokerSocket::exchange(broker::ByteSpan request) const {
@@ -66,7 +39,9 @@ broker::Bytes BrokerSocket::exchange(broker::ByteSpan request) const {
                    ? bytes
                    : broker::Bytes{};
     };
-    broker::Bytes const length = send(request) ? receive(sizeof(std::uint32_t)) : broker::Bytes{};
+    stream_.expires_after(timeout_);
+    stream_.write(reinterpret_cast<const char*>(request.data()), std::ssize(request));
+    broker::Bytes const length = receive(sizeof(std::uint32_t));
     return length.empty() ? length : receive(broker::load_be<std::uint32_t>(length.data()));
 }
 

@@ -1,5 +1,4 @@
-// BrokerSocket: a raw connection to a broker, to test whether it responds, or to send a request
-// that librdkafka does not offer.
+// BrokerSocket: a raw connection to a local brokerd, for a request that librdkafka does not offer.
 #pragma once
 
 #include "broker_core/posix/stream.h"
@@ -26,20 +25,10 @@ std::string addresses_of(std::span<const BrokerAddress> brokers);
 /// The index of the broker with this id.
 std::optional<std::uint32_t> host_of(std::span<const BrokerAddress> brokers, std::int32_t id);
 
-/// The constructor, answers() and ask() may block until the timeout.
+/// The constructor and ask() may block until the timeout.
 class BrokerSocket {
 public:
-    explicit BrokerSocket(const BrokerAddress& broker,
-                          std::chrono::milliseconds timeout = std::chrono::seconds{2});
-
-    [[nodiscard]] bool is_connected() const { return is_connected_; }
-    /// Whether the broker answers ApiVersions. Connecting is not enough: a port forwarder accepts
-    /// connections even if the broker is down.
-    [[nodiscard]] bool answers() const;
-    /// answers() in two steps: greet() returns whether the request was sent, and has_answer() polls
-    /// without blocking.
-    bool greet() const;
-    [[nodiscard]] bool has_answer() const;
+    BrokerSocket(const BrokerAddress& broker, std::chrono::milliseconds timeout);
 
     /// Whether the header of a response ends with an empty list of tagged fields.
     enum class Header : std::uint8_t { plain, with_tags };
@@ -60,11 +49,9 @@ public:
 private:
     /// Sends a request frame. Returns the response without its length; empty if none came in time.
     [[nodiscard]] broker::Bytes exchange(broker::ByteSpan request) const;
-    bool send(broker::ByteSpan bytes) const;
 
     std::chrono::milliseconds timeout_;
     mutable broker::posix::tcp::iostream stream_;
-    bool is_connected_ = false;
     broker::Bytes response_;
 };
 

@@ -44,8 +44,6 @@ public:
 
     /// The state of the broker's most recently started process.
     virtual BrokerState look(std::uint32_t broker) = 0;
-    /// The bootstrap addresses for clients: HOST:PORT, separated by commas.
-    [[nodiscard]] virtual std::string addresses() const = 0;
 };
 
 }  // namespace brokersim

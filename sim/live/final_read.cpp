@@ -19,11 +19,15 @@ constexpr std::chrono::milliseconds retry_after{100};
 
 }  // namespace
 
-FinalRead::FinalRead(const Setting& setting, const std::string& brokers, std::uint32_t client,
+FinalRead::FinalRead(const Setting& setting, const KafkaAccess& access, std::uint32_t client,
                      const EarlierRounds& earlier)
     : setting_{setting},
       earlier_{earlier},
-      client_{connect_kafka(RD_KAFKA_CONSUMER, brokers, name_of_client(client),
+      // The end for a reader of committed records is the last stable offset, and committed records
+      // may lie beyond it.
+      asker_{connect_kafka(RD_KAFKA_CONSUMER, access, name_of_client(client),
+                           {{"isolation.level", "read_uncommitted"}})},
+      client_{connect_kafka(RD_KAFKA_CONSUMER, access, name_of_client(client),
                             {{"check.crcs", "true"},
                              // A silent reset of the offset would make records that retention
                              // deleted look lost.
@@ -61,10 +65,11 @@ void FinalRead::ask(std::uint32_t partition) {
     // librdkafka offers only a blocking call for this. It needs its own thread, because the
     // response passes through the proxies, which this thread serves.
     partitions_[partition].ends =
-        std::async(std::launch::async, [client = client_.get(), topic, index = info.index,
+        std::async(std::launch::async, [client = asker_.get(), topic, index = info.index,
                                         timeout_ms = partitions_[partition].timeout_ms] {
             LogEnds const ends = ask_ends(client, topic, index, timeout_ms);
             if (ends.error != RD_KAFKA_RESP_ERR_NO_ERROR) {
+                (void)ask_metadata(client, topic, timeout_ms);  // the leader may have changed
                 std::this_thread::sleep_for(retry_after);
             }
             return ends;
@@ -113,6 +118,7 @@ bool FinalRead::is_complete() const {
 }
 
 void FinalRead::take(const rd_kafka_message_t& message) {
+    fail_if_forbidden(message.err, "read");
     auto const id = setting_.topics.find(rd_kafka_topic_name(message.rkt), message.partition);
     if (!id || partitions_[id->value()].progress != Progress::open) {
         return;
@@ -125,6 +131,9 @@ void FinalRead::take(const rd_kafka_message_t& message) {
         if (message.offset >= partition.end) {
             partition.progress = Progress::complete;
             partition.end = message.offset;
+        } else if (has_transactions(setting_.config)) {
+            partition.error =
+                fmt::format("a transaction at offset {} did not end in time", message.offset);
         }
     } else if (message.err == RD_KAFKA_RESP_ERR__AUTO_OFFSET_RESET && partition.is_consumed) {
         // Retention has overtaken the read, which begins again at the new log start.

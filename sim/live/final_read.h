@@ -16,7 +16,7 @@ namespace brokersim {
 class FinalRead {
 public:
     /// client: this reader's number among the clients of the run.
-    FinalRead(const Setting& setting, const std::string& brokers, std::uint32_t client,
+    FinalRead(const Setting& setting, const KafkaAccess& access, std::uint32_t client,
               const EarlierRounds& earlier);
     FinalRead(const FinalRead&) = delete;
     FinalRead& operator=(const FinalRead&) = delete;
@@ -55,6 +55,7 @@ private:
 
     Setting setting_;
     const EarlierRounds& earlier_;
+    KafkaClient asker_;  // for the offsets
     KafkaClient client_;
     std::vector<KafkaTopic> topics_;
     KafkaQueue queue_;

@@ -1,10 +1,7 @@
-// Finds the brokers of a cluster, and runs the commands that act on them.
+// Runs the commands that act on the brokers of a cluster, and checks that they had their effect.
 #include "sim/live/foreign_brokers.h"
 
-#include "files/escape.h"
 #include "sim/live/background.h"
-#include "sim/live/broker_socket.h"
-#include "sim/live/kafka.h"
 #include "sim/process/exit_code.h"
 #include "sim/selection/scenarios.h"
 
@@ -19,57 +16,16 @@
 namespace brokersim {
 namespace {
 
-class LastTrouble final : public KafkaReports {
-public:
-    void troubled(const char* why) override { text = why; }
-    std::string text;
-};
-
-/// Explains why the cluster gave no metadata. trouble: librdkafka's last error; empty if there was
-/// none.
-std::string why_silent(const std::string& trouble) {
-    auto const says = [&trouble](std::string_view words) {
-        return trouble.find(words) != std::string::npos;
-    };
-    if (says("security.protocol")) {
-        return "it closes the connection, as brokers do that ask for authentication or TLS, which "
-               "these clients do not have";
-    }
-    if (trouble.empty() || says("Invalid response size")) {
-        return "something listens there that does not speak the Kafka protocol";
-    }
-    // librdkafka's error reads "HOST:PORT/bootstrap: REASON (after 0ms in state CONNECT)".
-    constexpr std::string_view before = "bootstrap: ";
-    std::size_t const name = trouble.find(before);
-    std::size_t const begin = name == std::string::npos ? 0 : name + before.size();
-    return trouble.substr(begin, trouble.find(" (after ", begin) - begin);
-}
-
-/// Rejects a broker with an invalid id or address, since these values reach the user's shell
-/// commands and the programs that the commands start.
-void check_address(const BrokerAddress& broker) {
-    if (!is_host(broker.host)) {
-        fail_with(ExitCode::environment,
-                  "the cluster advertises broker {} at '{}', which is no DNS name or IP address",
-                  broker.id, visible(broker.host));
-    }
-    if (broker.id < 0 || !std::in_range<std::uint16_t>(broker.port)) {
-        fail_with(ExitCode::environment,
-                  "the cluster advertises broker {} at port {}; ids begin at 0, "
-                  "and ports range from 0 to 65535",
-                  broker.id, broker.port);
-    }
-}
-
-bool is_answering(const BrokerAddress& broker) {
-    return BrokerSocket{broker}.answers();
+bool is_answering(const KafkaAccess& cluster, const BrokerAddress& broker) {
+    BrokerProbe probe{cluster, broker};
+    return probe.answers() || probe.has_answered();
 }
 
 /// Whether the process at the other end still answers three seconds from now.
-bool survives(const BrokerSocket& socket) {
+bool survives(BrokerProbe& probe) {
     using namespace std::chrono_literals;
     auto const until = std::chrono::steady_clock::now() + 3s;
-    for (; socket.answers(); std::this_thread::sleep_for(50ms)) {
+    for (; probe.answers(); std::this_thread::sleep_for(50ms)) {
         if (std::chrono::steady_clock::now() > until) {
             return true;
         }
@@ -77,37 +33,14 @@ bool survives(const BrokerSocket& socket) {
     return false;
 }
 
-std::unique_ptr<BrokerSocket> ask_paused(const BrokerAddress& broker) {
+std::unique_ptr<BrokerProbe> ask_paused(const KafkaAccess& cluster, const BrokerAddress& broker) {
     // Wait for the pause to take hold: the broker's threads may keep running until one of them has
     // handled the signal.
     std::this_thread::sleep_for(std::chrono::milliseconds{200});
-    auto socket = std::make_unique<BrokerSocket>(broker);
-    socket->greet();
-    return socket;
+    return std::make_unique<BrokerProbe>(cluster, broker);
 }
 
 }  // namespace
-
-std::vector<BrokerAddress> brokers_of(const std::string& cluster, const std::string& topic) {
-    constexpr int timeout_ms = 5'000;
-    LastTrouble trouble;
-    KafkaClient const client =
-        connect_kafka(RD_KAFKA_PRODUCER, cluster, "brokersim-look", {}, &trouble);
-    // Name one topic, which need not exist: otherwise librdkafka would ask for all topics.
-    KafkaMetadata const answer =
-        ask_metadata(client.get(), topic.empty() ? "brokersim-look" : topic, timeout_ms);
-    rd_kafka_poll(client.get(), 0);
-    if (!answer) {
-        fail_with(ExitCode::environment, "no Kafka broker answers at {}: {}", cluster,
-                  why_silent(trouble.text));
-    }
-    std::vector<BrokerAddress> brokers;
-    for (const auto& one : listed((*answer)->brokers, (*answer)->broker_cnt)) {
-        check_address(brokers.emplace_back(BrokerAddress{one.id, one.host, one.port}));
-    }
-    std::ranges::sort(brokers, {}, &BrokerAddress::id);
-    return brokers;
-}
 
 void ForeignBrokers::wait_for(ShellCommand& shell) const {
     using namespace std::chrono_literals;
@@ -170,10 +103,9 @@ void ForeignBrokers::end(std::string_view action, std::uint32_t broker) {
     state.life = State::Life::doubtful;
     // Connect before the command: a later connection might reach a process that a supervisor has
     // restarted.
-    auto socket = std::async(std::launch::async,
-                             [&] { return std::make_unique<BrokerSocket>(brokers_[broker]); });
+    auto probe = std::make_unique<BrokerProbe>(cluster_, brokers_[broker]);
     act(action, broker, [&] { retire(std::exchange(state, State{.life = State::Life::down})); });
-    if (work_during([&] { return survives(*socket.get()); })) {
+    if (work_during([&] { return survives(*std::exchange(probe, nullptr)); })) {
         state.life = State::Life::doubtful;
         fail_with(ExitCode::environment,
                   "broker {} still answers after its {} command, which must "
@@ -203,20 +135,15 @@ void ForeignBrokers::pause(std::uint32_t broker) {
         state.is_paused = true;
         retire(State{.probe = std::move(state.probe)});
         act("pause", broker, [] {});
-        state.probe = std::async(std::launch::async, ask_paused, brokers_[broker]);
+        state.probe = std::async(std::launch::async, ask_paused, cluster_, brokers_[broker]);
     }
 }
 
 void ForeignBrokers::await_resumed(std::uint32_t broker) const {
     using namespace std::chrono_literals;
     auto const is_frozen = [&] {
-        BrokerSocket const socket{brokers_[broker]};
-        if (!socket.is_connected() || socket.answers()) {
-            return false;
-        }
-        // Avoid a busy loop when a port forwarder accepts the connection and closes it at once.
-        std::this_thread::sleep_for(50ms);
-        return true;
+        BrokerProbe probe{cluster_, brokers_[broker]};
+        return !probe.answers() && !probe.has_answered() && probe.has_connected();
     };
     auto const timeout = std::max(15s, std::chrono::ceil<std::chrono::seconds>(recovery_wait_));
     auto const until = std::chrono::steady_clock::now() + timeout;
@@ -233,7 +160,7 @@ void ForeignBrokers::await_resumed(std::uint32_t broker) const {
 void ForeignBrokers::resume(std::uint32_t broker) {
     State& state = states_[broker];
     if (state.is_paused) {
-        bool const has_run = is_ready(state.probe) && state.probe.get()->has_answer();
+        bool const has_run = is_ready(state.probe) && state.probe.get()->has_answered();
         act("resume", broker, [&state] { state.is_paused = false; });
         if (has_run) {
             fail_with(ExitCode::environment, "broker {} still answered after its pause command",
@@ -259,10 +186,11 @@ void ForeignBrokers::retire(State state) {
 
 void ForeignBrokers::restore(std::uint32_t broker) {
     State& state = states_[broker];
-    if (state.life == State::Life::doubtful &&
-        !(state.is_paused ? BrokerSocket{brokers_[broker]}.is_connected()
-                          : is_answering(brokers_[broker]))) {
-        state = State{.life = State::Life::down};
+    if (state.life == State::Life::doubtful) {
+        BrokerProbe probe{cluster_, brokers_[broker]};
+        if (!probe.answers() && !(state.is_paused ? probe.has_connected() : probe.has_answered())) {
+            state = State{.life = State::Life::down};
+        }
     }
     if (state.life == State::Life::doubtful) {
         say(
@@ -297,7 +225,7 @@ BrokerState ForeignBrokers::look(std::uint32_t broker) {
         // Check in another thread: a distant or silent host must not hold up the clients, which
         // share this thread.
         if (!accepts.valid()) {
-            accepts = std::async(std::launch::async, is_answering, brokers_[broker]);
+            accepts = std::async(std::launch::async, is_answering, cluster_, brokers_[broker]);
         } else if (is_ready(accepts) && accepts.get()) {
             life = State::Life::serves;
         }

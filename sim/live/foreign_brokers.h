@@ -2,7 +2,7 @@
 #pragma once
 
 #include "sim/live/broker_commands.h"
-#include "sim/live/broker_socket.h"
+#include "sim/live/broker_probe.h"
 #include "sim/live/brokers.h"
 #include "sim/live/shell_command.h"
 #include "sim/trace.h"
@@ -17,14 +17,10 @@
 
 namespace brokersim {
 
-/// The brokers in the cluster's metadata, sorted by id. Throws CommandError if no Kafka broker
-/// answers, or if a broker has an invalid id or address. topic: the value of --topic; may be empty.
-std::vector<BrokerAddress> brokers_of(const std::string& cluster, const std::string& topic);
-
 class ForeignBrokers final : public Brokers {
 public:
     /// recovery_wait: extends the time that a command and a resumed broker may take.
-    ForeignBrokers(std::string cluster, std::vector<BrokerAddress> brokers, BrokerCommands commands,
+    ForeignBrokers(KafkaAccess cluster, std::vector<BrokerAddress> brokers, BrokerCommands commands,
                    std::chrono::nanoseconds recovery_wait, Trace& trace)
         : cluster_{std::move(cluster)},
           brokers_{std::move(brokers)},
@@ -46,7 +42,6 @@ public:
     void resume(std::uint32_t broker) override;
     void during_commands(std::function<void()> work) override { work_ = std::move(work); }
     BrokerState look(std::uint32_t broker) override;
-    [[nodiscard]] std::string addresses() const override { return cluster_; }
 
 private:
     /// The state into which our commands have put a broker.
@@ -60,7 +55,7 @@ private:
         bool may_be_paused = false;  // the broker has not answered since it was resumed
         std::future<bool> accepts;   // the pending check of whether a starting broker answers
         /// A connection with a request that the paused broker must not answer.
-        std::future<std::unique_ptr<BrokerSocket>> probe;
+        std::future<std::unique_ptr<BrokerProbe>> probe;
     };
 
     /// Runs the command for an action, and calls `done` if that succeeds. Throws CommandError if it
@@ -79,7 +74,7 @@ private:
     void retire(State state);
     void restore(std::uint32_t broker);
 
-    std::string cluster_;
+    KafkaAccess cluster_;
     std::vector<BrokerAddress> brokers_;
     BrokerCommands commands_;
     std::chrono::nanoseconds recovery_wait_;

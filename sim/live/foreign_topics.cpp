@@ -18,16 +18,14 @@ namespace {
 
 constexpr int timeout_ms = 30'000;
 
-struct EventClose {
-    void operator()(rd_kafka_event_t* event) const { rd_kafka_event_destroy(event); }
+struct TopicClose {
     void operator()(rd_kafka_NewTopic_t* topic) const { rd_kafka_NewTopic_destroy(topic); }
     void operator()(rd_kafka_DeleteTopic_t* topic) const { rd_kafka_DeleteTopic_destroy(topic); }
 };
 
 /// Waits for the answer of an administrative request.
-std::unique_ptr<rd_kafka_event_t, EventClose> answer_of(rd_kafka_queue_t* queue) {
-    std::unique_ptr<rd_kafka_event_t, EventClose> event{
-        rd_kafka_queue_poll(queue, timeout_ms + 5'000)};
+KafkaEvent answer_of(rd_kafka_queue_t* queue) {
+    KafkaEvent event{rd_kafka_queue_poll(queue, timeout_ms + 5'000)};
     if (event == nullptr) {
         fail_with(ExitCode::environment,
                   "the cluster did not create or delete topics in time; --topic names one "
@@ -50,6 +48,23 @@ void check(const rd_kafka_topic_result_t* const* results, std::size_t count, con
                       why == nullptr ? "no reason given" : why);
         }
     }
+}
+
+/// The command with which an administrator creates one topic that can stand in for all.
+std::string creation_by_hand(const std::vector<broker::TopicConfig>& topics,
+                             std::uint64_t segment_bytes) {
+    std::uint32_t partitions = 0;
+    for (const broker::TopicConfig& topic : topics) {
+        partitions += topic.partitions;
+    }
+    std::string command = fmt::format(
+        "kafka-topics.sh --bootstrap-server HOST:PORT --create --topic brokersim-test "
+        "--partitions {} --replication-factor {}",
+        partitions, topics.front().replication_factor);
+    for (const auto& [name, value] : kafka_settings(topics.front(), segment_bytes)) {
+        command += fmt::format(" --config {}={}", name, value);
+    }
+    return command;
 }
 
 /// Repeats a request while its error says that an election is under way. Returns the last error.
@@ -91,7 +106,7 @@ int count_partitions(rd_kafka_t* client, const std::string& topic) {
 
 /// The offset of the first record from `start` on; nullopt: there is none. Control records, which
 /// brokers write for themselves, take offsets, too.
-std::optional<std::int64_t> first_record(const std::string& cluster, const std::string& topic,
+std::optional<std::int64_t> first_record(const KafkaAccess& cluster, const std::string& topic,
                                          std::int32_t partition, std::int64_t start) {
     KafkaClient const client = connect_kafka(RD_KAFKA_CONSUMER, cluster, "brokersim-admin",
                                              {{"enable.partition.eof", "true"}});
@@ -145,11 +160,11 @@ std::map<std::string, std::int64_t> kafka_settings(const broker::TopicConfig& to
     return settings;
 }
 
-void create_topics(const std::string& cluster, const std::vector<broker::TopicConfig>& topics,
+void create_topics(const KafkaAccess& cluster, const std::vector<broker::TopicConfig>& topics,
                    std::uint64_t segment_bytes) {
     KafkaClient const client = connect_kafka(RD_KAFKA_PRODUCER, cluster, "brokersim-admin", {});
     KafkaQueue const queue{rd_kafka_queue_new(client.get())};
-    std::vector<std::unique_ptr<rd_kafka_NewTopic_t, EventClose>> wanted;
+    std::vector<std::unique_ptr<rd_kafka_NewTopic_t, TopicClose>> wanted;
     std::vector<rd_kafka_NewTopic_t*> pointers;
     for (const broker::TopicConfig& topic : topics) {
         std::array<char, 256> why{};
@@ -170,13 +185,24 @@ void create_topics(const std::string& cluster, const std::vector<broker::TopicCo
     std::size_t count = 0;
     const rd_kafka_topic_result_t** const results = rd_kafka_CreateTopics_result_topics(
         rd_kafka_event_CreateTopics_result(event.get()), &count);
+    for (const rd_kafka_topic_result_t* const result : std::span{results, count}) {
+        rd_kafka_resp_err_t const error = rd_kafka_topic_result_error(result);
+        if (error == RD_KAFKA_RESP_ERR_TOPIC_AUTHORIZATION_FAILED ||
+            error == RD_KAFKA_RESP_ERR_CLUSTER_AUTHORIZATION_FAILED) {
+            fail_with(
+                ExitCode::environment,
+                "the user lacks the right to create the topic {}. Have this one created, with "
+                "the rights to read and write it, and add --topic brokersim-test:\n  {}",
+                rd_kafka_topic_result_name(result), creation_by_hand(topics, segment_bytes));
+        }
+    }
     check(results, count, "created (--topic names one that exists)");
 }
 
-void delete_topics(const std::string& cluster, const std::vector<broker::TopicConfig>& topics) {
+void delete_topics(const KafkaAccess& cluster, const std::vector<broker::TopicConfig>& topics) {
     KafkaClient const client = connect_kafka(RD_KAFKA_PRODUCER, cluster, "brokersim-admin", {});
     KafkaQueue const queue{rd_kafka_queue_new(client.get())};
-    std::vector<std::unique_ptr<rd_kafka_DeleteTopic_t, EventClose>> wanted;
+    std::vector<std::unique_ptr<rd_kafka_DeleteTopic_t, TopicClose>> wanted;
     std::vector<rd_kafka_DeleteTopic_t*> pointers;
     for (const broker::TopicConfig& topic : topics) {
         wanted.emplace_back(rd_kafka_DeleteTopic_new(topic.name.c_str()));
@@ -190,7 +216,7 @@ void delete_topics(const std::string& cluster, const std::vector<broker::TopicCo
     check(results, count, "deleted", RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART);
 }
 
-std::vector<std::int64_t> ends_of_empty(const std::string& cluster, const std::string& topic) {
+std::vector<std::int64_t> ends_of_empty(const KafkaAccess& cluster, const std::string& topic) {
     KafkaClient const client = connect_kafka(RD_KAFKA_PRODUCER, cluster, "brokersim-admin", {});
     int const partitions = count_partitions(client.get(), topic);
     std::vector<std::int64_t> ends;

@@ -1,14 +1,15 @@
 // Opens and closes clients of librdkafka.
 #include "sim/live/kafka.h"
 
-#include "broker_core/protocol/frame.h"
 #include "sim/process/exit_code.h"
 
 #include <fmt/core.h>
 
 #include <algorithm>
 #include <array>
+#include <cerrno>
 #include <simdjson.h>
+#include <unistd.h>
 
 namespace brokersim {
 namespace {
@@ -34,6 +35,10 @@ int on_statistics(rd_kafka_t* client, char* text, std::size_t size, void* opaque
              .ids_assigned = integer_or("/eos/epoch_cnt", 0),
              .epoch = integer_or("/eos/producer_epoch", -1)});
     }
+    if (std::string_view address;
+        all.at_pointer("/brokers/GroupCoordinator/nodename").get(address) == simdjson::SUCCESS) {
+        static_cast<KafkaReports*>(opaque)->coordinated(address);
+    }
     return 0;  // librdkafka frees the text
 }
 
@@ -41,23 +46,40 @@ void on_error(rd_kafka_t* client, int code, const char* reason, void* opaque) {
     (void)client;
     // Ignore "all brokers down", which would hide the error that says why they are down.
     if (code != RD_KAFKA_RESP_ERR__ALL_BROKERS_DOWN) {
-        static_cast<KafkaReports*>(opaque)->troubled(reason);
+        static_cast<KafkaReports*>(opaque)->troubled(static_cast<rd_kafka_resp_err_t>(code),
+                                                     reason);
     }
 }
 
 rd_kafka_resp_err_t on_response(rd_kafka_t*, int, const char*, std::int32_t, std::int16_t api,
                                 std::int16_t, std::int32_t, std::size_t, std::int64_t,
                                 rd_kafka_resp_err_t error, void* reports) {
-    if (api == static_cast<std::int16_t>(broker::protocol::ApiKey::join_group) &&
-        error == RD_KAFKA_RESP_ERR_NO_ERROR) {
-        static_cast<KafkaReports*>(reports)->join_answered();
+    if (error == RD_KAFKA_RESP_ERR_NO_ERROR) {
+        static_cast<KafkaReports*>(reports)->answered(KafkaApi{api});
     }
     return RD_KAFKA_RESP_ERR_NO_ERROR;
 }
 
-rd_kafka_resp_err_t watch_responses(rd_kafka_t* client, const rd_kafka_conf_t*, void* reports,
-                                    char*, std::size_t) {
-    return rd_kafka_interceptor_add_on_response_received(client, "joins", on_response, reports);
+rd_kafka_resp_err_t on_request(rd_kafka_t*, int socket, const char*, std::int32_t, std::int16_t api,
+                               std::int16_t, std::int32_t, std::size_t, void* reports) {
+    static_cast<KafkaReports*>(reports)->requested(KafkaApi{api}, socket);
+    return RD_KAFKA_RESP_ERR_NO_ERROR;
+}
+
+rd_kafka_resp_err_t watch_requests(rd_kafka_t* client, const rd_kafka_conf_t*, void* reports, char*,
+                                   std::size_t) {
+    rd_kafka_interceptor_add_on_request_sent(client, "reports", on_request, reports);
+    return rd_kafka_interceptor_add_on_response_received(client, "reports", on_response, reports);
+}
+
+int on_connect(int socket, const sockaddr* address, int size, const char* name, void* opaque) {
+    return static_cast<KafkaReports*>(opaque)->connect(socket, address,
+                                                       static_cast<socklen_t>(size), name);
+}
+
+int on_close(int socket, void* opaque) {
+    static_cast<KafkaReports*>(opaque)->closing(socket);
+    return ::close(socket);
 }
 
 void on_rebalance(rd_kafka_t* client, rd_kafka_resp_err_t what,
@@ -79,26 +101,47 @@ void KafkaClose::operator()(rd_kafka_t* client) const {
     if (rd_kafka_type(client) == RD_KAFKA_PRODUCER) {
         rd_kafka_purge(client, RD_KAFKA_PURGE_F_QUEUE | RD_KAFKA_PURGE_F_INFLIGHT);
     }
-    rd_kafka_destroy(client);
+    rd_kafka_destroy_flags(client, RD_KAFKA_DESTROY_F_NO_CONSUMER_CLOSE);
 }
 
-KafkaClient connect_kafka(rd_kafka_type_t type, const std::string& brokers, const std::string& name,
+int KafkaReports::connect(int socket, const sockaddr* address, socklen_t size,
+                          std::string_view /*name*/) {
+    return ::connect(socket, address, size) == 0 || errno == EINPROGRESS ? 0 : errno;
+}
+
+rd_kafka_resp_err_t error_of(rd_kafka_resp_err_t error,
+                             const rd_kafka_topic_partition_list_t& list) {
+    for (const rd_kafka_topic_partition_t& one : listed(list.elems, list.cnt)) {
+        error = error != RD_KAFKA_RESP_ERR_NO_ERROR ? error : one.err;
+    }
+    return error;
+}
+
+void fail_if_forbidden(rd_kafka_resp_err_t error, std::string_view action) {
+    if (error == RD_KAFKA_RESP_ERR_TOPIC_AUTHORIZATION_FAILED) {
+        fail_with(ExitCode::environment, "the user lacks the right to {} the topics of the round",
+                  action);
+    }
+}
+
+KafkaClient connect_kafka(rd_kafka_type_t type, const KafkaAccess& access, const std::string& name,
                           const KafkaSettings& settings, KafkaReports* reports) {
-    std::array<char, 256> why{};
+    std::array<char, 512> why{};
     rd_kafka_conf_t* const conf = rd_kafka_conf_new();
-    KafkaSettings all = {{"bootstrap.servers", brokers},
+    KafkaSettings all = {{"bootstrap.servers", access.brokers},
                          {"client.id", name},
                          {"allow.auto.create.topics", "false"},
                          // Reconnect quickly to a broker that has restarted.
                          {"reconnect.backoff.ms", "50"},
                          {"reconnect.backoff.max.ms", "500"},
                          {"topic.metadata.refresh.fast.interval.ms", "50"}};
-    all.insert(all.end(), settings.begin(), settings.end());
+    all.append_range(access.properties);
+    all.append_range(settings);
     for (const auto& [key, value] : all) {
-        if (rd_kafka_conf_set(conf, key, value.c_str(), why.data(), why.size()) !=
+        if (rd_kafka_conf_set(conf, key.c_str(), value.c_str(), why.data(), why.size()) !=
             RD_KAFKA_CONF_OK) {
             rd_kafka_conf_destroy(conf);
-            fail_with(ExitCode::unsupported, "librdkafka: {}", why.data());
+            fail_with(ExitCode::unsupported, "librdkafka: {}", access.without_secrets(why.data()));
         }
     }
     rd_kafka_conf_set_log_cb(conf, stay_silent);
@@ -108,14 +151,14 @@ KafkaClient connect_kafka(rd_kafka_type_t type, const std::string& brokers, cons
         rd_kafka_conf_set_error_cb(conf, on_error);
         rd_kafka_conf_set_rebalance_cb(conf, on_rebalance);
         rd_kafka_conf_set_opaque(conf, reports);
-        if (type == RD_KAFKA_CONSUMER) {
-            rd_kafka_conf_interceptor_add_on_new(conf, "joins", watch_responses, reports);
-        }
+        rd_kafka_conf_set_connect_cb(conf, on_connect);
+        rd_kafka_conf_set_closesocket_cb(conf, on_close);
+        rd_kafka_conf_interceptor_add_on_new(conf, "reports", watch_requests, reports);
     }
     KafkaClient client{rd_kafka_new(type, conf, why.data(), why.size())};
     if (client == nullptr) {
         rd_kafka_conf_destroy(conf);
-        fail_with(ExitCode::unsupported, "librdkafka: {}", why.data());
+        fail_with(ExitCode::unsupported, "librdkafka: {}", access.without_secrets(why.data()));
     }
     return client;
 }

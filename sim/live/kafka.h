@@ -2,6 +2,7 @@
 #pragma once
 
 #include "broker_core/broker/topics.h"
+#include "sim/live/kafka_access.h"
 #include "sim/live/resend_bounds.h"
 
 #include <cstdint>
@@ -10,6 +11,7 @@
 #include <memory>
 #include <span>
 #include <string>
+#include <sys/socket.h>
 #include <utility>
 #include <vector>
 
@@ -21,12 +23,24 @@ struct KafkaClose {
     void operator()(rd_kafka_queue_t* queue) const { rd_kafka_queue_destroy(queue); }
     void operator()(rd_kafka_message_t* message) const { rd_kafka_message_destroy(message); }
     void operator()(const rd_kafka_metadata_t* answer) const { rd_kafka_metadata_destroy(answer); }
+    void operator()(rd_kafka_event_t* event) const { rd_kafka_event_destroy(event); }
+    void operator()(rd_kafka_error_t* error) const { rd_kafka_error_destroy(error); }
+    void operator()(rd_kafka_topic_partition_list_t* list) const {
+        rd_kafka_topic_partition_list_destroy(list);
+    }
+    void operator()(rd_kafka_consumer_group_metadata_t* group) const {
+        rd_kafka_consumer_group_metadata_destroy(group);
+    }
 };
 /// Destroying a client drops the messages that it still holds.
 using KafkaClient = std::unique_ptr<rd_kafka_t, KafkaClose>;
 using KafkaTopic = std::unique_ptr<rd_kafka_topic_t, KafkaClose>;
 using KafkaQueue = std::unique_ptr<rd_kafka_queue_t, KafkaClose>;
 using KafkaMessage = std::unique_ptr<rd_kafka_message_t, KafkaClose>;
+using KafkaEvent = std::unique_ptr<rd_kafka_event_t, KafkaClose>;
+using KafkaFailure = std::unique_ptr<rd_kafka_error_t, KafkaClose>;
+using KafkaList = std::unique_ptr<rd_kafka_topic_partition_list_t, KafkaClose>;
+using KafkaGroup = std::unique_ptr<rd_kafka_consumer_group_metadata_t, KafkaClose>;
 using KafkaMetadata =
     std::expected<std::unique_ptr<const rd_kafka_metadata_t, KafkaClose>, rd_kafka_resp_err_t>;
 
@@ -36,7 +50,19 @@ std::span<const T> listed(const T* first, int count) {
     return {first, static_cast<std::size_t>(count)};
 }
 
-using KafkaSettings = std::vector<std::pair<const char*, std::string>>;
+/// The error of a request, or else that of the first partition that has one.
+rd_kafka_resp_err_t error_of(rd_kafka_resp_err_t error,
+                             const rd_kafka_topic_partition_list_t& list);
+
+/// The keys of the requests that live runs watch for.
+enum class KafkaApi : std::int16_t {
+    offset_commit = 8,
+    join_group = 11,
+    add_partitions_to_txn = 24,
+    add_offsets_to_txn = 25,
+    end_txn = 26,
+    delete_groups = 42,
+};
 
 /// Receives librdkafka's callbacks, while the client is polled.
 class KafkaReports {
@@ -50,19 +76,27 @@ public:
     /// The producer's statistics, every `statistics.interval.ms`.
     virtual void counted(const ProducerStatistics& statistics) { (void)statistics; }
     /// A connection failed for this reason; the client reconnects by itself.
-    virtual void troubled(const char* why) { (void)why; }
-    /// A coordinator has answered a JoinGroup request. Called at once, by a thread of librdkafka.
-    virtual void join_answered() {}
+    virtual void troubled(rd_kafka_resp_err_t /*error*/, const char* /*why*/) {}
+    /// The HOST:PORT of the group's coordinator, every `statistics.interval.ms`; empty: it has
+    /// none.
+    virtual void coordinated(std::string_view /*address*/) {}
     /// The rebalance callback of a group member, which must change the client's assignment.
     virtual void rebalanced(rd_kafka_resp_err_t what, const rd_kafka_topic_partition_list_t& list) {
         (void)what;
         (void)list;
     }
+
+    // Threads of librdkafka call these at once.
+    /// Begins to connect to the broker at HOST:PORT `name`. Returns an errno, or 0.
+    virtual int connect(int socket, const sockaddr* address, socklen_t size, std::string_view name);
+    virtual void closing(int /*socket*/) {}
+    /// The request has been written.
+    virtual void requested(KafkaApi /*api*/, int /*socket*/) {}
+    virtual void answered(KafkaApi /*api*/) {}
 };
 
-/// brokers: HOST:PORT, separated by commas. name: its client id. Throws CommandError if librdkafka
-/// does not accept a setting.
-KafkaClient connect_kafka(rd_kafka_type_t type, const std::string& brokers, const std::string& name,
+/// name: its client id. Throws CommandError if librdkafka does not accept a setting.
+KafkaClient connect_kafka(rd_kafka_type_t type, const KafkaAccess& access, const std::string& name,
                           const KafkaSettings& settings, KafkaReports* reports = nullptr);
 
 /// One handle per topic of the run, in the order of their numbers.
@@ -82,6 +116,9 @@ LogEnds ask_ends(rd_kafka_t* client, const std::string& topic, std::int32_t part
 /// Fetches the metadata of a topic; if `topic` is empty, of those that have a handle. Blocks for at
 /// most `timeout_ms`.
 KafkaMetadata ask_metadata(rd_kafka_t* client, const std::string& topic, int timeout_ms);
+
+/// Throws CommandError if the error says that the user lacks a right. action: "read" or "write".
+void fail_if_forbidden(rd_kafka_resp_err_t error, std::string_view action);
 
 /// Formats a duration as whole milliseconds, at least 1, for a setting of librdkafka.
 std::string milliseconds(std::int64_t nanoseconds);

@@ -5,6 +5,7 @@
 #include "sim/clients/client_roster.h"
 #include "sim/clients/payload.h"
 #include "sim/live/brokers.h"
+#include "sim/live/live_members.h"
 #include "sim/live/proxies.h"
 
 #include <fmt/core.h>
@@ -112,6 +113,23 @@ Time wall_clock() {
 
 }  // namespace
 
+KafkaSettings transactional_settings(ProducerConfig config, Duration timeout,
+                                     const std::string& id) {
+    config.acks = ProducerAcks::all;
+    config.idempotent = true;
+    config.retry_attempts = std::max(config.retry_attempts, 1U);
+    // librdkafka refuses longer times.
+    config.request_timeout = std::min(config.request_timeout, timeout);
+    config.delivery_timeout = std::min(config.delivery_timeout, timeout);
+    config.linger = std::min(config.linger, timeout / 2);
+    KafkaSettings settings = settings_of(config);
+    settings.insert(settings.end(),
+                    {{"statistics.interval.ms", "0"},
+                     {"transactional.id", id},
+                     {"transaction.timeout.ms", milliseconds(timeout.nanoseconds())}});
+    return settings;
+}
+
 // -------------------------------------------------------------------------------------------------
 // Producers
 
@@ -130,7 +148,7 @@ LiveProducer::LiveProducer(const Setting& setting, std::uint32_t number,
       stored_(open_.size()) {
     config_.idempotent = config_.idempotent && config_.acks == ProducerAcks::all;
     observations_.add_producer(config_);
-    client_ = connect_kafka(RD_KAFKA_PRODUCER, stage.brokers->addresses(), name_of_client(client),
+    client_ = connect_kafka(RD_KAFKA_PRODUCER, stage.access, name_of_client(client),
                             settings_of(config_), this);
     topics_ = topics_of(client_.get(), setting.topics);
 }
@@ -180,6 +198,7 @@ void LiveProducer::hand_over(std::uint32_t partition) {
 
 void LiveProducer::on_failure(rd_kafka_resp_err_t error) {
     ++counts_.failed;
+    last_error_ = error;
     counts_.too_large += error == RD_KAFKA_RESP_ERR_MSG_SIZE_TOO_LARGE ? 1U : 0U;
 }
 
@@ -200,6 +219,7 @@ bool LiveProducer::has_unanswered() const {
 
 void LiveProducer::work() {
     rd_kafka_poll(client_.get(), 0);
+    fail_if_forbidden(last_error_, "write");
     while (!waiting_.empty() && rd_kafka_outq_len(client_.get()) < queue_max) {
         hand_over(waiting_.front());
         waiting_.pop_front();
@@ -236,16 +256,18 @@ void LiveProducer::delivered(const rd_kafka_message_t& message) {
 // -------------------------------------------------------------------------------------------------
 // Consumers
 
-LiveConsumer::LiveConsumer(const Setting& setting, const std::string& brokers, std::uint32_t client,
+LiveConsumer::LiveConsumer(const Setting& setting, const KafkaAccess& access, std::uint32_t client,
                            Observations& observations)
     : setting_{setting},
       client_number_{client},
       observations_{observations},
       positions_(setting.topics.partitions().size()) {
     client_ = connect_kafka(
-        RD_KAFKA_CONSUMER, brokers, name_of_client(client),
+        RD_KAFKA_CONSUMER, access, name_of_client(client),
         {{"check.crcs", "true"},
          {"auto.offset.reset", "error"},  // else librdkafka skips records silently
+         {"isolation.level",
+          setting.config.reads_uncommitted ? "read_uncommitted" : "read_committed"},
          socket_timeout(fetch_timeout(setting.config)),
          {"fetch.min.bytes", std::to_string(setting.config.fetch_min_bytes)},
          {"fetch.wait.max.ms", "100"},
@@ -281,6 +303,7 @@ void LiveConsumer::work() {
 /// Handles a record, a bad checksum or an offset out of range. librdkafka recovers from other
 /// errors by itself.
 void LiveConsumer::take(const rd_kafka_message_t& message) {
+    fail_if_forbidden(message.err, "read");
     auto const partition =
         setting_.topics.find(rd_kafka_topic_name(message.rkt), message.partition);
     if (!partition) {
@@ -299,7 +322,7 @@ void LiveConsumer::take(const rd_kafka_message_t& message) {
         position = {message.offset, false};
         broker::ByteSpan const value{static_cast<const std::byte*>(message.payload), message.len};
         observations_.read(setting_.now_ns(), client_number_, partition->value(), message.offset,
-                           corrupt ? nullptr : &value);
+                           corrupt ? nullptr : &value, setting_.config.reads_uncommitted);
     } else if (message.err == RD_KAFKA_RESP_ERR__AUTO_OFFSET_RESET) {
         position.is_reset = true;
         rd_kafka_consume_stop(message.rkt, message.partition);
@@ -311,8 +334,9 @@ void LiveConsumer::take(const rd_kafka_message_t& message) {
 // -------------------------------------------------------------------------------------------------
 // All clients together
 
-LiveClients::LiveClients(const Setting& setting, const LiveStage& stage, Observations& observations)
-    : setting_{setting}, proxies_{stage.proxies.get()} {
+LiveClients::LiveClients(const Setting& setting, const LiveStage& stage, Observations& observations,
+                         LiveMembers& members)
+    : setting_{setting}, members_{members}, proxies_{stage.proxies.get()} {
     const RunConfig& config = setting.config;
     std::uint32_t client = 0;
     for (const ProducerConfig& producer : config.producers) {
@@ -321,14 +345,22 @@ LiveClients::LiveClients(const Setting& setting, const LiveStage& stage, Observa
         ++client;
     }
     for (std::uint32_t i = 0; i < config.consumers; ++i) {
-        consumers_.push_back(std::make_unique<LiveConsumer>(setting, stage.brokers->addresses(),
-                                                            client++, observations));
+        consumers_.push_back(
+            std::make_unique<LiveConsumer>(setting, stage.access, client++, observations));
     }
     client += static_cast<std::uint32_t>(config.members.size());
     constexpr std::int64_t settling_bytes = 64;
     producers_.push_back(std::make_unique<LiveProducer>(setting, producers_count(), settling(),
                                                         Distribution::fixed(settling_bytes), stage,
                                                         client, observations));
+}
+
+void LiveClients::send_next(std::uint32_t producer, std::uint32_t partition) {
+    if (setting_.config.producers[producer].transaction_records > 0) {
+        members_.send(producer, partition);
+    } else {
+        producers_[producer]->send(partition);
+    }
 }
 
 void LiveClients::work() {
@@ -371,7 +403,8 @@ std::string LiveClients::fatal_error() const {
 }
 
 bool LiveClients::has_unanswered() const {
-    return std::ranges::any_of(producers_, [](const auto& one) { return one->has_unanswered(); });
+    return std::ranges::any_of(producers_, [](const auto& one) { return one->has_unanswered(); }) ||
+           members_.first_busy_producer() != 0;
 }
 
 std::uint32_t LiveClients::first_awaiting(std::uint32_t partition) const {
@@ -380,7 +413,7 @@ std::uint32_t LiveClients::first_awaiting(std::uint32_t partition) const {
             return i + 1;
         }
     }
-    return 0;
+    return members_.first_busy_producer();  // a transaction may reach any partition
 }
 
 std::uint64_t LiveClients::acknowledged_in(std::uint32_t partition) const {
@@ -395,6 +428,7 @@ void LiveClients::give_up() {
     for (const std::unique_ptr<LiveProducer>& producer : producers_) {
         producer->give_up();
     }
+    members_.give_up();
 }
 
 std::uint32_t LiveClients::count() const {

@@ -19,6 +19,12 @@
 
 namespace brokersim {
 
+class LiveMembers;
+
+/// The settings of librdkafka for a producer with this transactional id.
+KafkaSettings transactional_settings(ProducerConfig config, Duration timeout,
+                                     const std::string& id);
+
 /// One producer, with a backlog of the messages that do not fit into librdkafka's queue yet.
 class LiveProducer final : public KafkaReports {
 public:
@@ -72,12 +78,13 @@ private:
     std::uint64_t expired_ = 0;
     std::uint64_t acknowledged_ = 0;
     SendCounts counts_;
+    rd_kafka_resp_err_t last_error_ = RD_KAFKA_RESP_ERR_NO_ERROR;
 };
 
 /// Reads every partition from its beginning, and again when retention has overtaken it.
 class LiveConsumer {
 public:
-    LiveConsumer(const Setting& setting, const std::string& brokers, std::uint32_t client,
+    LiveConsumer(const Setting& setting, const KafkaAccess& access, std::uint32_t client,
                  Observations& observations);
     LiveConsumer(const LiveConsumer&) = delete;
     LiveConsumer& operator=(const LiveConsumer&) = delete;
@@ -102,7 +109,9 @@ private:
 
 class LiveClients final : public ClientControl {
 public:
-    LiveClients(const Setting& setting, const LiveStage& stage, Observations& observations);
+    /// members: they take the messages of transactional producers, which are processes.
+    LiveClients(const Setting& setting, const LiveStage& stage, Observations& observations,
+                LiveMembers& members);
 
     void work();
     [[nodiscard]] bool has_unanswered() const;
@@ -124,9 +133,7 @@ public:
     void stop_consumers() { consumers_.clear(); }
 
     // ClientControl
-    void send_next(std::uint32_t producer, std::uint32_t partition) override {
-        producers_[producer]->send(partition);
-    }
+    void send_next(std::uint32_t producer, std::uint32_t partition) override;
     [[nodiscard]] SendCounts counts() const override;
     [[nodiscard]] std::uint32_t count() const override;
     [[nodiscard]] std::uint32_t producers_count() const override {
@@ -137,6 +144,7 @@ public:
 
 private:
     Setting setting_;
+    LiveMembers& members_;
     Proxies* proxies_;  // nullptr: clients reach the brokers directly
     /// The workload's producers, then the harness's own, which writes after the faults.
     std::vector<std::unique_ptr<LiveProducer>> producers_;

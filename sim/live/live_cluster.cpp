@@ -23,12 +23,11 @@ using Metadata = std::vector<PartitionMetadata>;  // by partition id
 /// Asks a cluster about the topics of a run, and about no others.
 class MetadataClient {
 public:
-    /// addresses: HOST:PORT, separated by commas.
-    MetadataClient(const broker::Topics& topics, const std::string& addresses)
+    MetadataClient(const broker::Topics& topics, const KafkaAccess& access)
         : topics_{topics},
           // By default, an unresponsive broker would block the connection for a minute.
           client_{connect_kafka(
-              RD_KAFKA_PRODUCER, addresses, "brokersim-watch",
+              RD_KAFKA_PRODUCER, access, "brokersim-watch",
               {{"socket.timeout.ms", "2000"}, {"api.version.request.timeout.ms", "2000"}})},
           handles_{topics_of(client_.get(), topics)} {}
 
@@ -87,7 +86,7 @@ LiveCluster::LiveCluster(const Setting& setting, const LiveStage& stage, const L
 void LiveCluster::watch_leaders() {
     // An unresponsive broker blocks the watch for a whole timeout. So that grows only while the
     // cluster has never answered in time.
-    auto poll = [client = MetadataClient{setting_.topics, stage_.watch_addresses}, timeout_ms = 500,
+    auto poll = [client = MetadataClient{setting_.topics, stage_.watch}, timeout_ms = 500,
                  has_answered = false](Metadata& latest, const std::stop_token&) mutable {
         if (std::optional<Metadata> answer = client.ask(timeout_ms)) {
             latest = std::move(*answer);
@@ -111,7 +110,9 @@ std::vector<bool> LiveCluster::denied_by_all(const std::stop_token& stop) const 
         try {
             // librdkafka chooses the broker that it asks, so each one needs a client of its own.
             if (std::ranges::contains(denied, true) && !stop.stop_requested()) {
-                answer = MetadataClient{setting_.topics, broker.text()}.ask(timeout_ms);
+                answer =
+                    MetadataClient{setting_.topics, {broker.text(), stage_.watch.properties}}.ask(
+                        timeout_ms);
             }
         } catch (const CommandError&) {
             answer.reset();  // the client could not be created

@@ -36,20 +36,39 @@ struct Source {
     LivePlace place = LivePlace::local;
     Executables executables;             // for LivePlace::local
     std::vector<BrokerAddress> brokers;  // the existing cluster's brokers, for LivePlace::cluster
+    KafkaAccess cluster;
     BrokerCommands commands;
     std::uint32_t topic_partitions = 0;  // the partition count of --topic
     EarlierRounds earlier;               // the rounds that have written to --topic
     bool is_unusable = false;  // a round has left the cluster broken, or in an unknown state
 };
 
+KafkaAccess access_of(const LiveCommand& command) {
+    if (command.properties.empty()) {
+        return {command.cluster};
+    }
+    auto [access, ignored] = read_properties(command.properties);
+    access.brokers = command.cluster.empty() ? access.brokers : command.cluster;
+    if (access.brokers.empty()) {
+        fail_with(ExitCode::usage, "{} has no bootstrap.servers: name them with --cluster",
+                  command.properties);
+    }
+    say(command.quiet || ignored.empty()
+            ? ""
+            : fmt::format("{}: the scenario decides, so these are ignored: {}\n",
+                          command.properties, fmt::join(ignored, " ")));
+    return access;
+}
+
 Source source_of(const LiveCommand& command) {
     Source source;
-    if (!command.cluster.empty()) {
+    if (command.has_cluster()) {
         source.place = LivePlace::cluster;
         source.commands = parse_commands(command.commands);
-        source.brokers = brokers_of(command.cluster, command.topic);
+        source.cluster = access_of(command);
+        source.brokers = brokers_of(source.cluster, command.topic);
         if (!command.topic.empty()) {
-            for (std::int64_t const end : ends_of_empty(command.cluster, command.topic)) {
+            for (std::int64_t const end : ends_of_empty(source.cluster, command.topic)) {
                 source.earlier.begin_at(
                     fmt::format("{}/{}", command.topic, source.topic_partitions), end);
                 ++source.topic_partitions;
@@ -162,10 +181,10 @@ private:
         LiveStage stage;
         if (source_.place == LivePlace::cluster) {
             stage.brokers = std::make_unique<ForeignBrokers>(
-                command_.cluster, source_.brokers, source_.commands,
+                source_.cluster, source_.brokers, source_.commands,
                 std::chrono::nanoseconds{command_.recovery_wait_ns.value_or(0)}, setting.trace);
-            stage.watch_addresses = command_.cluster;
-            stage.direct = source_.brokers;
+            stage.access = stage.watch = source_.cluster;
+            stage.direct = stage.advertised = source_.brokers;
             stage.limit = SendLimit{command_.rate};
             return stage;
         }
@@ -173,7 +192,9 @@ private:
         auto brokers = std::make_unique<LocalBrokers>(setting, *stage.proxies, source_.executables,
                                                       folder, adapted.flags);
         stage.direct = brokers->direct();
-        stage.watch_addresses = addresses_of(stage.direct);
+        stage.advertised = brokers->advertised();
+        stage.access = {addresses_of(stage.advertised)};
+        stage.watch = {addresses_of(stage.direct)};
         stage.brokers = std::move(brokers);
         return stage;
     }
@@ -209,7 +230,7 @@ private:
                               Timeline& timeline) {
         bool const makes_topics = source_.place == LivePlace::cluster && command_.topic.empty();
         if (makes_topics) {
-            create_topics(command_.cluster, plan.config.topics,
+            create_topics(source_.cluster, plan.config.topics,
                           plan.config.tuning.wal.segment_bytes);
         }
         LiveRound const round{
@@ -241,7 +262,7 @@ private:
             say(staying_text(plan));
         } else if (makes_topics && !command_.keep) {
             try {
-                delete_topics(command_.cluster, plan.config.topics);
+                delete_topics(source_.cluster, plan.config.topics);
             } catch (const CommandError& error) {
                 // No further round begins, but this round's verdict counts.
                 fail(error.code, error.what());
@@ -386,7 +407,7 @@ private:
 /// The user's own brokers lack the scenario's planted bug, so the scenario must pass on them
 /// instead of finding it.
 void expect_of_users_brokers(const LiveCommand& command, Scenario& scenario) {
-    if (scenario.plant.empty() || (command.brokerd.empty() && command.cluster.empty())) {
+    if (scenario.plant.empty() || (command.brokerd.empty() && !command.has_cluster())) {
         return;
     }
     say(command.quiet ? ""
@@ -424,6 +445,14 @@ std::vector<Scenario> load_all(const LiveCommand& command) {
 
 ExitCode play_scenario(const LiveCommand& command, Scenario scenario, Source& source,
                        const StopSignal& signal, broker::Probes& probes) {
+    if (scenario.workload.has_transactions() && source.place == LivePlace::local) {
+        fail_with(ExitCode::unsupported,
+                  "{} has transactions, and brokerd has none; --cluster names brokers that do",
+                  scenario.name);
+    }
+    if (scenario.workload.has_transactions() && !command.dry_run) {
+        require_transactions(source.cluster);
+    }
     if (source.place == LivePlace::local) {
         source.executables = {
             command.brokerd.empty() ? brokerd_executable(scenario.plant) : command.brokerd,
@@ -475,7 +504,7 @@ ExitCode play_scenario(const LiveCommand& command, Scenario scenario, Source& so
 ExitCode live_command(const LiveCommand& command) {
     try {
         StopSignal signal;
-        if (!command.cluster.empty()) {
+        if (command.has_cluster()) {
             signal.catch_lost_output();  // a closed stdout must not leave the user's broker down
         }
         std::vector<Scenario> const scenarios = load_all(command);

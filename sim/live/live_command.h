@@ -31,10 +31,14 @@ struct LiveCommand {
     std::optional<std::int64_t> recovery_wait_ns;
 
     // Options for an existing cluster.
-    std::string cluster;                // HOST:PORT[,..]; empty: start local brokerd processes
+    std::string cluster;                // HOST:PORT[,..]; empty: those of the properties
+    std::string properties;             // the path of a file for kcat -F
     std::string topic;                  // an empty topic to use; empty: each round creates its own
     std::uint64_t rate = 1'000;         // messages per second at most
     std::vector<std::string> commands;  // ACTION=COMMAND, for faults
+
+    /// If not, the command starts local brokerd processes.
+    [[nodiscard]] bool has_cluster() const { return !cluster.empty() || !properties.empty(); }
 };
 
 ExitCode live_command(const LiveCommand& command);

@@ -1,111 +1,146 @@
-// Sends the requests about groups, each in a version that every broker since Kafka 2.0 serves.
+// Asks about groups through librdkafka, and records what the answers prove.
 #include "sim/live/live_groups.h"
 
-#include "broker_core/protocol/group_admin.h"
-#include "broker_core/protocol/group_offsets.h"
 #include "sim/process/exit_code.h"
 
 #include <fmt/core.h>
 
 #include <algorithm>
 #include <array>
+#include <atomic>
 
 namespace brokersim {
 namespace {
 
-namespace protocol = broker::protocol;
-using protocol::KafkaError;
 using reports::OpType;
 
-AdminOutcome outcome_of(KafkaError error) {
-    bool const has_members =
-        error == KafkaError::non_empty_group || error == KafkaError::unknown_member_id ||
-        error == KafkaError::illegal_generation || error == KafkaError::rebalance_in_progress;
-    return error == KafkaError::none                 ? AdminOutcome::done
-           : error == KafkaError::group_id_not_found ? AdminOutcome::absent
-           : has_members                             ? AdminOutcome::refused
-                                                     : AdminOutcome::unknown;
+constexpr int admin_timeout_ms = 5'000;
+
+KafkaClient connect_to_group(const KafkaAccess& access, const std::string& group,
+                             KafkaSettings settings, KafkaReports& reports) {
+    settings.insert(settings.end(), {{"group.id", group},
+                                     {"enable.auto.commit", "false"},
+                                     {"socket.timeout.ms", "2000"},
+                                     {"api.version.request.timeout.ms", "2000"}});
+    return connect_kafka(RD_KAFKA_CONSUMER, access, "brokersim-admin", settings, &reports);
 }
 
-/// For DescribeGroups and DeleteGroups.
-template <class Request, class Response>
-AdminOutcome ask_about(const BrokerAddress& coordinator, const std::string& group) {
-    Request request;
-    request.groups.push_back(group);
-    BrokerSocket socket{coordinator};
-    auto const answer = socket.ask<Response>(request, 1);
-    return answer && answer->groups.size() == 1 ? outcome_of(answer->groups[0].error)
-                                                : AdminOutcome::unanswered;
-}
-constexpr auto delete_group =
-    ask_about<protocol::DeleteGroupsRequest, protocol::DeleteGroupsResponse>;
+/// A client outside the group, for one call. All calls block.
+class GroupClient final : public KafkaReports {
+public:
+    GroupClient(const KafkaAccess& access, const std::string& group)
+        : group_{group.c_str()},
+          client_{connect_to_group(access, group, {}, *this)},
+          queue_{rd_kafka_queue_new(client_.get())} {}
 
-/// The committed offsets by partition id; -1: none. Returns nullopt unless the coordinator tells.
-std::optional<std::vector<std::int64_t>> fetch_offsets(const BrokerAddress& coordinator,
-                                                       const std::string& group,
-                                                       const broker::Topics& topics) {
-    protocol::OffsetFetchRequest request{.group = group};
-    request.topics.emplace();
-    for (const broker::TopicConfig& config : topics.topics()) {
-        protocol::PartitionsOfTopic& topic = request.topics->add();
-        topic.name = config.name;
-        for (std::uint32_t i = 0; i < config.partitions; ++i) {
-            topic.partitions.push_back(static_cast<std::int32_t>(i));
+    /// The committed offsets by partition id; -1: none. Returns nullopt unless the coordinator
+    /// tells.
+    std::optional<std::vector<std::int64_t>> fetch_offsets(const broker::Topics& topics) {
+        std::vector<std::int64_t> offsets(topics.partitions().size(), -1);
+        KafkaList const list = list_of(topics, offsets);
+        if (rd_kafka_committed(client_.get(), list.get(), admin_timeout_ms) !=
+            RD_KAFKA_RESP_ERR_NO_ERROR) {
+            return std::nullopt;
         }
-    }
-    BrokerSocket socket{coordinator};
-    auto const answer = socket.ask<protocol::OffsetFetchResponse>(request, 3);
-    if (!answer || answer->error != KafkaError::none) {
-        return std::nullopt;
-    }
-    std::vector<std::int64_t> offsets(topics.partitions().size(), -1);
-    for (const protocol::FetchedOffsetsOfTopic& topic : answer->topics) {
-        for (const protocol::FetchedOffset& partition : topic.partitions) {
-            auto const id = topics.find(topic.name, partition.index);
-            if (!id || (partition.error != KafkaError::none &&
-                        partition.error != KafkaError::unknown_topic_or_partition)) {
+        for (const rd_kafka_topic_partition_t& one : listed(list->elems, list->cnt)) {
+            if (one.err != RD_KAFKA_RESP_ERR_NO_ERROR &&
+                one.err != RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART) {
                 return std::nullopt;
             }
-            offsets[id->value()] = std::max<std::int64_t>(partition.offset.value(), -1);
+            offsets[topics.find(one.topic, one.partition)->value()] =
+                std::max<std::int64_t>(one.offset, -1);
         }
+        return offsets;
     }
-    return offsets;
-}
 
-/// Commits as a client outside the group.
-AdminOutcome set_offsets(const BrokerAddress& coordinator, const std::string& group,
-                         const broker::Topics& topics, const std::vector<std::int64_t>& offsets) {
-    protocol::OffsetCommitRequest request{.group = group};
-    for (const broker::TopicConfig& config : topics.topics()) {
-        protocol::CommittedTopic& topic = request.topics.add();
-        topic.name = config.name;
-        for (std::uint32_t i = 0; i < config.partitions; ++i) {
-            topic.partitions.push_back(
-                {.index = static_cast<std::int32_t>(i),
-                 .offset = broker::Offset{offsets[topics.first_of(config).value() + i]}});
+    AdminOutcome set_offsets(const broker::Topics& topics,
+                             const std::vector<std::int64_t>& offsets) {
+        rd_kafka_commit_queue(client_.get(), list_of(topics, offsets).get(), queue_.get(), nullptr,
+                              nullptr);
+        return outcome([](rd_kafka_event_t* answer) {
+            const auto* const list = rd_kafka_event_topic_partition_list(answer);
+            rd_kafka_resp_err_t const error = rd_kafka_event_error(answer);
+            auto const differs = [error](const auto& one) { return one.err != error; };
+            return error >= RD_KAFKA_RESP_ERR_UNKNOWN && list != nullptr &&
+                           std::ranges::any_of(listed(list->elems, list->cnt), differs)
+                       ? RD_KAFKA_RESP_ERR_UNKNOWN
+                       : error;
+        });
+    }
+
+    AdminOutcome delete_group() {
+        rd_kafka_DeleteGroup_t* group = rd_kafka_DeleteGroup_new(group_);
+        rd_kafka_DeleteGroups(client_.get(), &group, 1, nullptr, queue_.get());
+        rd_kafka_DeleteGroup_destroy(group);
+        return outcome([](rd_kafka_event_t* answer) {
+            std::size_t count = 0;
+            const auto* const* const groups = rd_kafka_DeleteGroups_result_groups(answer, &count);
+            return count == 1 ? rd_kafka_error_code(rd_kafka_group_result_error(*groups))
+                              : rd_kafka_event_error(answer);
+        });
+    }
+
+    AdminOutcome describe() {
+        rd_kafka_DescribeConsumerGroups(client_.get(), &group_, 1, nullptr, queue_.get());
+        return outcome([](rd_kafka_event_t* answer) {
+            std::size_t count = 0;
+            const auto* const* const groups =
+                rd_kafka_DescribeConsumerGroups_result_groups(answer, &count);
+            return count == 1
+                       ? rd_kafka_error_code(rd_kafka_ConsumerGroupDescription_error(*groups))
+                       : rd_kafka_event_error(answer);
+        });
+    }
+
+    AdminOutcome list() {
+        rd_kafka_ListConsumerGroups(client_.get(), nullptr, queue_.get());
+        return outcome(rd_kafka_event_error);
+    }
+
+    void requested(KafkaApi api, int /*socket*/) override {
+        writes_ += api == KafkaApi::offset_commit || api == KafkaApi::delete_groups ? 1 : 0;
+    }
+
+private:
+    static KafkaList list_of(const broker::Topics& topics,
+                             const std::vector<std::int64_t>& offsets) {
+        KafkaList list{rd_kafka_topic_partition_list_new(0)};
+        for (const broker::PartitionInfo& info : topics.partitions()) {
+            rd_kafka_topic_partition_list_add(list.get(), topics.topics()[info.topic].name.c_str(),
+                                              info.index)
+                ->offset = offsets[info.id.value()];
         }
+        return list;
     }
-    BrokerSocket socket{coordinator};
-    auto const answer = socket.ask<protocol::OffsetCommitResponse>(request, 3);
-    if (!answer) {
-        return AdminOutcome::unanswered;
+
+    AdminOutcome outcome(rd_kafka_resp_err_t (*error_in)(rd_kafka_event_t*)) {
+        KafkaEvent const answer{rd_kafka_queue_poll(queue_.get(), admin_timeout_ms)};
+        rd_kafka_resp_err_t const error =
+            answer == nullptr ? RD_KAFKA_RESP_ERR__TIMED_OUT : error_in(answer.get());
+        bool const has_members = error == RD_KAFKA_RESP_ERR_NON_EMPTY_GROUP ||
+                                 error == RD_KAFKA_RESP_ERR_UNKNOWN_MEMBER_ID ||
+                                 error == RD_KAFKA_RESP_ERR_ILLEGAL_GENERATION ||
+                                 error == RD_KAFKA_RESP_ERR_REBALANCE_IN_PROGRESS;
+        // The errors of librdkafka itself are lower. An earlier attempt may still take effect.
+        return error < RD_KAFKA_RESP_ERR_UNKNOWN               ? AdminOutcome::unanswered
+               : writes_ > 1                                   ? AdminOutcome::unknown
+               : error == RD_KAFKA_RESP_ERR_NO_ERROR           ? AdminOutcome::done
+               : error == RD_KAFKA_RESP_ERR_GROUP_ID_NOT_FOUND ? AdminOutcome::absent
+               : has_members                                   ? AdminOutcome::refused
+                                                               : AdminOutcome::unknown;
     }
-    std::vector<AdminOutcome> outcomes;
-    for (const protocol::CommittedTopicResult& topic : answer->topics) {
-        for (const protocol::CommittedPartitionResult& partition : topic.partitions) {
-            outcomes.push_back(outcome_of(partition.error));
-        }
-    }
-    bool const is_uniform =
-        !outcomes.empty() && std::ranges::count(outcomes, outcomes.front()) == std::ssize(offsets);
-    return is_uniform ? outcomes.front() : AdminOutcome::unknown;
-}
+
+    const char* group_;
+    std::atomic<int> writes_ = 0;  // the requests that may have changed offsets
+    KafkaClient client_;
+    KafkaQueue queue_;
+};
 
 }  // namespace
 
 LiveGroups::LiveGroups(const Setting& setting, const LiveStage& stage, Observations& observations)
     : setting_{setting},
-      brokers_{stage.direct},
+      stage_{stage},
       observations_{observations},
       coordinators_(setting.config.groups.size()) {
     for (const GroupConfig& group : setting.config.groups) {
@@ -121,48 +156,31 @@ std::string LiveGroups::uncoordinated() const {
 }
 
 void LiveGroups::watch_coordinators() {
-    // Stays with a broker as long as it names every coordinator. One that is cut off soon names
-    // none.
-    auto poll = [this, socket = std::unique_ptr<BrokerSocket>{}, next = std::size_t{0}](
-                    std::vector<Coordinator>& found, const std::stop_token&) mutable {
-        if (socket == nullptr) {
-            socket = std::make_unique<BrokerSocket>(brokers_[next++ % brokers_.size()]);
-        }
-        for (std::size_t group = 0; group < names_.size() && socket != nullptr; ++group) {
-            auto const answer = socket->ask<protocol::FindCoordinatorResponse>(
-                protocol::FindCoordinatorRequest{.key = names_[group]}, 1);
-            if (answer && answer->error == KafkaError::none) {
-                found[group] = {answer->node_id, ""};
-                continue;
-            }
-            if (answer) {
-                bool const is_retriable =
-                    answer->error == KafkaError::coordinator_not_available ||
-                    answer->error == KafkaError::coordinator_load_in_progress ||
-                    answer->error == KafkaError::not_coordinator;
-                found[group] = {-1, is_retriable
-                                        ? ""
-                                        : fmt::format("{} (error {})",
-                                                      answer->error_message.value_or("no reason"),
-                                                      static_cast<int>(answer->error))};
-            }
-            socket.reset();
-        }
-    };
-    if (!names_.empty()) {
-        watch_.emplace(std::vector<Coordinator>(names_.size()), std::chrono::milliseconds{40},
-                       std::move(poll));
+    for (const std::string& name : names_) {
+        Watch& watch = watches_.emplace_back();
+        watch.client = connect_to_group(
+            stage_.watch, name,
+            {{"coordinator.query.interval.ms", "100"}, {"statistics.interval.ms", "40"}}, watch);
+        rd_kafka_poll_set_consumer(watch.client.get());
     }
 }
 
 void LiveGroups::look() {
-    std::vector<Coordinator> const found = watch_ ? watch_->latest() : std::vector<Coordinator>{};
-    for (std::uint32_t group = 0; group < found.size(); ++group) {
-        if (!found[group].refusal.empty() && !coordinators_[group]) {
-            fail_with(ExitCode::environment, "the cluster refuses the group {}: {}", names_[group],
-                      found[group].refusal);
+    for (std::uint32_t group = 0; group < watches_.size(); ++group) {
+        Watch& watch = watches_[group];
+        KafkaMessage const refusal{rd_kafka_consumer_poll(watch.client.get(), 0)};
+        if (refusal != nullptr && !coordinators_[group] && refusal->err > 0 &&
+            refusal->err != RD_KAFKA_RESP_ERR_COORDINATOR_LOAD_IN_PROGRESS &&
+            refusal->err != RD_KAFKA_RESP_ERR_NOT_COORDINATOR) {
+            fail_with(ExitCode::environment, "the cluster refuses the group {}: {} (error {})",
+                      names_[group], rd_kafka_message_errstr(refusal.get()),
+                      static_cast<int>(refusal->err));
         }
-        std::optional<std::uint32_t> const host = host_of(brokers_, found[group].id);
+        auto const named = std::ranges::find(stage_.advertised, watch.address, [](const auto& one) {
+            return fmt::format("{}:{}", one.host, one.port);
+        });
+        std::optional<std::uint32_t> const host =
+            named == stage_.advertised.end() ? std::nullopt : host_of(stage_.direct, named->id);
         if (host && std::exchange(coordinators_[group], host) != host) {
             setting_.trace.line([&] {
                 return fmt::format("n{} coordinates {}", *host + 1,
@@ -177,22 +195,13 @@ void LiveGroups::administer(std::uint32_t element, std::uint32_t group, GroupAct
                             std::vector<std::int64_t> offsets) {
     Call& call = calls_.emplace_back(Call{element, group, action, std::move(offsets)});
     record(call, OpType::invoke);
-    call.outcome = std::async(std::launch::async, [this, &call, to = address_of(group)] {
-        const std::string& name = names_[call.group];
-        if (call.action == GroupAction::set_offsets) {
-            return set_offsets(to, name, setting_.topics, call.offsets);
-        }
-        if (call.action == GroupAction::delete_group) {
-            return delete_group(to, name);
-        }
-        if (call.action == GroupAction::describe) {
-            return ask_about<protocol::DescribeGroupsRequest, protocol::DescribeGroupsResponse>(
-                to, name);
-        }
-        BrokerSocket socket{to};
-        auto const list =
-            socket.ask<protocol::ListGroupsResponse>(protocol::ListGroupsRequest{}, 1);
-        return list ? outcome_of(list->error) : AdminOutcome::unanswered;
+    call.outcome = std::async(std::launch::async, [this, &call] {
+        GroupClient admin{stage_.watch, names_[call.group]};
+        return call.action == GroupAction::set_offsets
+                   ? admin.set_offsets(setting_.topics, call.offsets)
+               : call.action == GroupAction::delete_group ? admin.delete_group()
+               : call.action == GroupAction::describe     ? admin.describe()
+                                                          : admin.list();
     });
 }
 
@@ -220,8 +229,9 @@ bool LiveGroups::look_at(Call& call) {
 bool LiveGroups::read_final_offsets() {
     for (; groups_read_ < names_.size(); ++groups_read_) {
         if (!fetching_.valid()) {
-            fetching_ = std::async(std::launch::async, fetch_offsets, address_of(groups_read_),
-                                   names_[groups_read_], std::cref(setting_.topics));
+            fetching_ = std::async(std::launch::async, [this, &name = names_[groups_read_]] {
+                return GroupClient{stage_.watch, name}.fetch_offsets(setting_.topics);
+            });
         }
         auto const fetched = is_ready(fetching_) ? fetching_.get() : std::nullopt;
         if (!fetched) {
@@ -236,7 +246,7 @@ bool LiveGroups::read_final_offsets() {
 std::vector<std::string> LiveGroups::delete_all() const {
     std::vector<std::string> staying;
     for (std::uint32_t group = 0; group < names_.size(); ++group) {
-        if (delete_group(address_of(group), names_[group]) < AdminOutcome::absent) {
+        if (GroupClient{stage_.watch, names_[group]}.delete_group() < AdminOutcome::absent) {
             staying.push_back(names_[group]);
         }
     }
@@ -261,6 +271,7 @@ void LiveGroups::record(const std::string& process, std::uint32_t group, reports
     auto& names = setting_.recorder.history().names;
     op.group = names.text(setting_.config.groups[group].name);
     op.offsets = by_key;
+    observations_.catch_up();
     observations_.of_group(setting_.now_ns(), names.process(process), op);
 }
 

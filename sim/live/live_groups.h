@@ -1,14 +1,16 @@
 // LiveGroups: the consumer groups of a live run as the cluster sees them: their names there, their
 // coordinators, and the administrator's requests about them.
 //
-// Each request goes to the coordinator once, in the background and past any proxies.
+// Each request has a client of its own, and waits in the background.
 #pragma once
 
 #include "sim/live/background.h"
+#include "sim/live/kafka.h"
 #include "sim/live/live_run.h"
 #include "sim/live/observations.h"
 
 #include <cstdint>
+#include <deque>
 #include <list>
 #include <optional>
 #include <string>
@@ -43,7 +45,6 @@ public:
     /// the cluster refuses a group.
     void look();
 
-    // These require a coordinator for each group.
     /// action: list, describe, delete_group or set_offsets. offsets: for set_offsets, by partition
     /// id. The fault `element` counts as effective once the coordinator answers.
     void administer(std::uint32_t element, std::uint32_t group, GroupAction action,
@@ -55,9 +56,12 @@ public:
     [[nodiscard]] std::vector<std::string> delete_all() const;
 
 private:
-    struct Coordinator {
-        std::int32_t id = -1;  // of the broker; -1: none
-        std::string refusal;   // an error that is not retriable; empty: none
+    /// A consumer that joins nothing, and keeps looking for the coordinator of its group.
+    struct Watch final : KafkaReports {
+        void coordinated(std::string_view named) override { address = named; }
+
+        std::string address;  // HOST:PORT; empty: none
+        KafkaClient client;
     };
     struct Call {
         std::uint32_t element;
@@ -73,16 +77,13 @@ private:
     void record(const Call& call, reports::OpType type);
     void record(const std::string& process, std::uint32_t group, reports::GroupOp op,
                 const std::vector<std::int64_t>& offsets);
-    [[nodiscard]] const BrokerAddress& address_of(std::uint32_t group) const {
-        return brokers_[coordinators_[group].value()];
-    }
 
     Setting setting_;
-    const std::vector<BrokerAddress>& brokers_;
+    const LiveStage& stage_;
     Observations& observations_;
     std::vector<std::string> names_;
     std::vector<std::optional<std::uint32_t>> coordinators_;
-    std::optional<Poller<std::vector<Coordinator>>> watch_;
+    std::deque<Watch> watches_;
     std::list<Call> calls_;
     std::uint32_t groups_read_ = 0;
     std::future<std::optional<std::vector<std::int64_t>>> fetching_;

@@ -245,10 +245,15 @@ private:
         }
     }
 
-    void read() {
-        enter(Phase::drain);
-        clients.stop_consumers();
-        FinalRead last{setting, stage.brokers->addresses(), clients_of(config) - 1, round.earlier};
+    /// A transaction that a killed process left open holds readers back until its timeout.
+    [[nodiscard]] Duration read_timeout() const {
+        return round.timeout() * 2 +
+               (has_transactions(config) ? config.transaction_timeout : Duration{});
+    }
+
+    void read_logs(std::optional<FinalRead>& into) {
+        FinalRead& last =
+            into.emplace(setting, stage.access, clients_of(config) - 1, round.earlier);
         // Skip unsettled partitions, unless the round is stuck: it then fails anyway, and the logs
         // help to see why.
         for (std::uint32_t i = 0; i < cluster.partitions() && !stuck_; ++i) {
@@ -256,7 +261,7 @@ private:
                 last.leave_out(i, "it acknowledged no fresh message after the faults");
             }
         }
-        Duration const timeout = round.timeout() * 2;
+        Duration const timeout = read_timeout();
         if (!wait_for(timeout, [&] {
                 for (std::uint32_t i = 0; i < cluster.partitions(); ++i) {
                     if (cluster.has_vanished(i)) {
@@ -269,12 +274,25 @@ private:
                                                         duration_text(timeout), wait_hint));
         }
         logs_ = last.logs();
+    }
+
+    void read() {
+        enter(Phase::drain);
+        clients.stop_consumers();
+        std::optional<FinalRead> last;
+        if (!config.members.empty() || !has_transactions(config)) {
+            read_logs(last);
+        }
         if (has_recovered_) {
             report(await_groups(logs_));
         }
         members.dismiss();
         wait_for(last_chance, [this] { return !members.has_processes() && !groups.is_busy(); });
         members.end();
+        if (has_transactions(config)) {  // the processes have written until now
+            read_logs(last);
+        }
+        Duration const timeout = read_timeout();
         if (has_recovered_ && !wait_for(timeout, [this] { return groups.read_final_offsets(); })) {
             inconclusive_reasons_.push_back(
                 fmt::format("no coordinator told the offsets of its group within {}{}",
@@ -285,8 +303,8 @@ private:
             fail_with(ExitCode::environment, "librdkafka reports no statistics");
         }
         observations.record();
-        last.record(recorder);
-        drained_ = last.is_complete();
+        last->record(recorder);
+        drained_ = last->is_complete();
     }
 
     LiveOutcome judge() {
@@ -323,6 +341,9 @@ private:
                 deleted + "; they are lost, unless the cluster's own retention explains it");
         } else if (std::string fatal = clients.fatal_error(); !fatal.empty()) {
             inconclusive_reasons_.push_back(std::move(fatal));
+        }
+        if (has_transactions(config) && result.judgement.transactions.committed == 0) {
+            inconclusive_reasons_.push_back("no transaction committed" + members.last_trouble());
         }
         judge_failover(outcome);
         result.inconclusive_reasons = inconclusive_reasons_;

@@ -7,6 +7,7 @@
 #include "sim/clients/setting.h"
 #include "sim/live/broker_socket.h"
 #include "sim/live/earlier_rounds.h"
+#include "sim/live/kafka_access.h"
 #include "sim/live/playable.h"
 #include "sim/live/send_limit.h"
 #include "sim/run.h"
@@ -28,8 +29,10 @@ class Proxies;
 struct LiveStage {
     std::unique_ptr<Proxies> proxies;  // nullptr: clients reach the brokers directly
     std::unique_ptr<Brokers> brokers;
-    std::string watch_addresses;        // where the round polls metadata, bypassing any proxies
-    std::vector<BrokerAddress> direct;  // of n1, n2, .., also bypassing them
+    KafkaAccess access;                     // of the clients
+    KafkaAccess watch;                      // where the round polls metadata, bypassing any proxies
+    std::vector<BrokerAddress> direct;      // of n1, n2, .., also bypassing them
+    std::vector<BrokerAddress> advertised;  // the same brokers, as their metadata names them
     SendLimit limit{UINT64_MAX};
 
     /// Whether this program has configured and started the brokers, and stops them at the end.

@@ -21,6 +21,8 @@ void LiveSums::add(const reports::Judgement& judgement) {
     duplicated += sums.extra_illegal;
     lost_legally += judgement.count(reports::Code::lost_excused);
     duplicated_legally += sums.extra_legal;
+    transactions += judgement.transactions.total();
+    committed += judgement.transactions.committed;
 }
 
 std::string sums_text(const LiveSums& sums) {
@@ -31,6 +33,10 @@ std::string sums_text(const LiveSums& sums) {
     }
     if (sums.duplicated_legally > 0) {
         broker::append_text(text, "  {} duplicated legally", sums.duplicated_legally);
+    }
+    if (sums.transactions > 0) {
+        broker::append_text(text, "  {} of {} transactions committed", sums.committed,
+                            sums.transactions);
     }
     return text;
 }

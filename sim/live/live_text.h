@@ -16,6 +16,8 @@ struct LiveSums {
     std::int64_t duplicated = 0;
     std::size_t lost_legally = 0;  // includes messages sent with acks=0
     std::int64_t duplicated_legally = 0;
+    std::int64_t transactions = 0;
+    std::int64_t committed = 0;
 
     void add(const reports::Judgement& judgement);
 };

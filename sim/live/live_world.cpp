@@ -32,11 +32,11 @@ LiveWorld::LiveWorld(const LiveRound& played, Trace& to)
       stage{round.build(setting, [this](std::uint32_t host) { hosts.on_arrival(host); })},
       hosts{setting, *stage.brokers, observations},
       cluster{setting, stage, hosts, observations, [this] { return clients.has_unanswered(); }},
-      clients{setting, stage, observations},
+      clients{setting, stage, observations, members},
       groups{setting, stage, observations},
-      members{setting, stage.brokers->addresses(), groups, round.earlier, observations} {
+      members{setting, stage.access, groups, round.earlier, observations} {
     connect({cluster, hosts, hosts, hosts, cluster, clients, network, scheduler, nullptr, nullptr,
-             &cluster, config.members.empty() ? nullptr : &members},
+             &cluster, config.members.empty() && !has_transactions(config) ? nullptr : &members},
             recorder.history());
     stage.brokers->during_commands([this] { turn_during_command(); });
 }

@@ -46,7 +46,9 @@ public:
         locals_[broker].command.front() = executables_.of(version);
     }
     BrokerState look(std::uint32_t broker) override;
-    [[nodiscard]] std::string addresses() const override { return addresses_of(proxies_); }
+
+    /// The addresses of the proxies for clients.
+    [[nodiscard]] const std::vector<BrokerAddress>& advertised() const { return proxies_; }
 
     /// The brokers' own client addresses, which bypass the proxies and so all network faults.
     [[nodiscard]] const std::vector<BrokerAddress>& direct() const { return direct_; }

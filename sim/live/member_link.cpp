@@ -13,13 +13,17 @@
 
 namespace brokersim {
 
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(MemberSettings, instance, brokers, client_id, kafka, topics,
-                                   commit, commits_while_handling, commit_every_ns, offset_reset,
-                                   poll_records, handling_ns)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(MemberOrders, leaves, stalls, hurries, dropped_topic)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(KafkaAccess, brokers, properties)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(MemberSettings, instance, access, client_id, consumer, producer,
+                                   topics, commit, commits_while_handling, commit_every_ns,
+                                   offset_reset, poll_records, handling_ns, run_id, payload_content,
+                                   payload_bytes, transaction_ns, aborts_ppb)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(MessageIdentity, run, client, sequence)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(MemberEntry, partition, offset, message)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(MemberReport, kind, instance, entries, text, generation)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(MemberOrders, leaves, stalls, hurries, delays_end, dropped_topic,
+                                   transactions, messages)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(MemberReport, kind, instance, entries, text, generation, op,
+                                   type)
 
 template <class Message>
 std::string encode_message(const Message& message) {

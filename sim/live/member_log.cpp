@@ -11,13 +11,14 @@ using reports::OpKind;
 using reports::OpType;
 
 MemberLog::MemberLog(const Setting& setting, Observations& observations,
-                     const EarlierRounds& earlier, const std::string& process,
-                     const std::string& group, const MemberConfig& config)
+                     const EarlierRounds& earlier, const Names& names, const MemberConfig& config)
     : setting_{setting},
       observations_{observations},
       earlier_{earlier},
-      process_{setting.recorder.history().names.process(process)},
-      group_{setting.recorder.history().names.text(group)},
+      process_{setting.recorder.history().names.process(names.process)},
+      group_{names.group.empty() ? reports::History::none
+                                 : setting.recorder.history().names.text(names.group)},
+      transactional_id_{setting.recorder.history().names.text(names.transactional_id)},
       commit_{config.commit},
       reset_{config.offset_reset} {}
 
@@ -82,12 +83,61 @@ void MemberLog::take(const MemberReport& report) {
         case closed:
             has_closed_ = true;
             break;
+        case called:
+            on_call(report);
+            break;
         case troubled:
+        case end_held:
+        case end_delivered:
             break;
     }
 }
 
+void MemberLog::on_call(const MemberReport& report) {
+    std::int64_t const time = setting_.now_ns();
+    if (report.op == OpKind::commit) {
+        offsets_sent_ = report.entries;
+        record({.kind = report.op,
+                .type = report.type,
+                .generation = report.generation,
+                .is_transactional = true},
+               report.entries);
+        return;
+    }
+    if (report.op == OpKind::send) {
+        const MemberEntry& sent = report.entries.front();
+        reports::SendMop const mop{setting_.recorder.key(sent.partition), record_of(sent).value,
+                                   reports::unless_negative(sent.offset)};
+        observations_.add([time, mop, process = process_, type = report.type](auto& history) {
+            history.send_done(time, process, type, {&mop, 1});
+        });
+        return;
+    }
+    bool const inits = report.op == OpKind::init_transactions;
+    observations_.add([time, process = process_, op = report.op, type = report.type,
+                       id = inits ? transactional_id_ : reports::History::none](auto& history) {
+        history.transaction_op(time, process, op, type, id);
+    });
+    if (report.op == OpKind::begin_transaction) {
+        transaction_ = MemberPhase::handling;
+    } else if (report.type == OpType::invoke) {
+        transaction_ = inits ? MemberPhase::joining : MemberPhase::committing;
+    } else {
+        transaction_ = MemberPhase::any;
+        has_started_ |= group_ == reports::History::none;
+        transactions_ended_ += inits ? 0 : 1;
+        for (const MemberEntry& entry : std::exchange(offsets_sent_, {})) {
+            if (report.op == OpKind::commit_transaction) {
+                owned_[entry.partition].finished = entry.offset;
+            }
+        }
+    }
+}
+
 void MemberLog::on_exit() {
+    if (group_ == reports::History::none) {
+        return;
+    }
     if (!committing_.empty()) {
         end_commit(OpType::info);
     }
@@ -99,6 +149,9 @@ void MemberLog::on_exit() {
 }
 
 bool MemberLog::is_in(MemberPhase phase) const {
+    if (commit_ == CommitMode::transaction && phase != MemberPhase::any) {
+        return phase == transaction_ || (phase == MemberPhase::joining && is_joining_);
+    }
     switch (phase) {
         case MemberPhase::any:
             return true;
@@ -136,7 +189,7 @@ void MemberLog::on_assignment(const MemberReport& report) {
                  .member = op.member});
             join_answered_.reset();
         }
-        has_been_assigned_ = true;
+        has_started_ = true;
     }
     record(op, report.entries);
     std::map<std::uint32_t, Position> owned;
@@ -167,8 +220,10 @@ void MemberLog::on_polled(const MemberEntry& record) {
 }
 
 void MemberLog::on_handled(const MemberEntry& entry) {
-    --unhandled_;
-    owned_[entry.partition].finished = entry.offset + 1;
+    if (commit_ != CommitMode::transaction) {
+        --unhandled_;
+        owned_[entry.partition].finished = entry.offset + 1;
+    }
     if (earlier_.wrote(entry.message)) {
         return;
     }

@@ -1,13 +1,12 @@
-// The poll loop and the rebalance callback of a member.
+// The poll loop and the rebalance callback of a member, and the loop of a transactional producer.
 //
 // librdkafka does not tell when it commits automatically, which offsets it has fetched, or where it
 // has reset to. A history needs all three, so the application asks for them itself.
 #include "sim/live/member_program.h"
 
 #include "broker_core/base/hash.h"
-#include "sim/live/kafka.h"
-#include "sim/live/member_link.h"
-#include "sim/process/exit_code.h"
+#include "sim/live/reporter.h"
+#include "sim/live/transactor.h"
 
 #include <algorithm>
 #include <array>
@@ -15,7 +14,6 @@
 #include <chrono>
 #include <cstring>
 #include <future>
-#include <map>
 #include <thread>
 #include <unistd.h>
 
@@ -25,103 +23,31 @@ namespace {
 using namespace std::chrono_literals;
 using Clock = std::chrono::steady_clock;
 using Kind = MemberReport::Kind;
-using Positions = std::map<std::uint32_t, std::int64_t>;  // the next offset, by partition id
 
 constexpr auto tick = 5ms;             // how often a waiting member looks at its orders
 constexpr auto retry_backoff = 100ms;  // also librdkafka's default retry.backoff.ms
 constexpr int request_timeout_ms = 2'000;
 
-struct ListClose {
-    void operator()(rd_kafka_topic_partition_list_t* list) const {
-        rd_kafka_topic_partition_list_destroy(list);
-    }
-};
-using KafkaList = std::unique_ptr<rd_kafka_topic_partition_list_t, ListClose>;
-
-/// Translates between partition ids and librdkafka's lists, and reports to the run.
-class Reporter {
-public:
-    explicit Reporter(const MemberSettings& settings) : instance_{settings.instance} {
-        for (const auto& [topic, partitions] : settings.topics) {
-            for (std::uint32_t index = 0; index < partitions; ++index) {
-                names_.emplace_back(topic, static_cast<std::int32_t>(index));
-            }
-        }
-    }
-
-    using Name = std::pair<std::string, std::int32_t>;
-    [[nodiscard]] const std::vector<Name>& names() const { return names_; }
-    [[nodiscard]] std::optional<std::uint32_t> id_of(const char* topic, std::int32_t index) const {
-        auto const found = std::ranges::find(names_, Name{topic, index});
-        if (found == names_.end()) {
-            return std::nullopt;
-        }
-        return static_cast<std::uint32_t>(found - names_.begin());
-    }
-    [[nodiscard]] KafkaList list_of(const Positions& positions) const {
-        KafkaList list{rd_kafka_topic_partition_list_new(0)};
-        for (const auto& [partition, offset] : positions) {
-            const auto& [topic, index] = names_[partition];
-            rd_kafka_topic_partition_list_add(list.get(), topic.c_str(), index)->offset = offset;
-        }
-        return list;
-    }
-    /// Every offset that librdkafka has no value for becomes -1.
-    [[nodiscard]] Positions positions_of(const rd_kafka_topic_partition_list_t& list) const {
-        Positions positions;
-        for (const rd_kafka_topic_partition_t& one : listed(list.elems, list.cnt)) {
-            if (std::optional<std::uint32_t> const id = id_of(one.topic, one.partition)) {
-                positions[*id] = std::max<std::int64_t>(one.offset, -1);
-            }
-        }
-        return positions;
-    }
-    /// The error of a request, or else that of the first partition that has one.
-    static rd_kafka_resp_err_t error_of(rd_kafka_resp_err_t error,
-                                        const rd_kafka_topic_partition_list_t& list) {
-        for (const rd_kafka_topic_partition_t& one : listed(list.elems, list.cnt)) {
-            error = error != RD_KAFKA_RESP_ERR_NO_ERROR ? error : one.err;
-        }
-        return error;
-    }
-
-    /// Ends the process if the run cannot be told: nothing unrecorded may happen.
-    void tell(MemberReport report) const {
-        report.instance = instance_;
-        if (!send_message(STDOUT_FILENO, encode_message(report))) {
-            ::_exit(static_cast<int>(ExitCode::environment));
-        }
-    }
-    void tell(MemberReport report, const Positions& positions) const {
-        for (const auto& [partition, offset] : positions) {
-            report.entries.push_back({partition, offset});
-        }
-        tell(std::move(report));
-    }
-
-private:
-    std::uint32_t instance_;
-    std::vector<Name> names_;  // by partition id
-};
-
 /// librdkafka 2.0 shows a member's generation only in the serialised metadata of its group. Returns
 /// -1 if that has an unknown form.
-std::int64_t generation_of(rd_kafka_t* client) {
+std::int64_t generation_of(const KafkaGroup& group) {
     constexpr std::string_view form = "CGMDv2:";
     std::int32_t generation = -1;
-    if (rd_kafka_consumer_group_metadata_t* const group =
-            rd_kafka_consumer_group_metadata(client)) {
+    if (group != nullptr) {
         void* bytes = nullptr;
         std::size_t size = 0;
-        rd_kafka_error_destroy(rd_kafka_consumer_group_metadata_write(group, &bytes, &size));
+        rd_kafka_error_destroy(rd_kafka_consumer_group_metadata_write(group.get(), &bytes, &size));
         std::string_view const text{static_cast<const char*>(bytes), size};
         if (text.starts_with(form) && size >= form.size() + sizeof generation) {
             std::memcpy(&generation, text.substr(form.size()).data(), sizeof generation);
         }
         rd_kafka_mem_free(nullptr, bytes);
-        rd_kafka_consumer_group_metadata_destroy(group);
     }
     return generation;
+}
+
+std::int64_t generation_of(rd_kafka_t* client) {
+    return generation_of(KafkaGroup{rd_kafka_consumer_group_metadata(client)});
 }
 
 /// Commits offsets, one request at a time and in the background.
@@ -163,8 +89,7 @@ private:
         // librdkafka rejoins in the background, and commits in the generation that it has then.
         bool const was_current = generation_of(client) == generation_;
         Clock::time_point const began = Clock::now();
-        rd_kafka_resp_err_t const error =
-            Reporter::error_of(rd_kafka_commit(client, list.get(), 0), *list);
+        rd_kafka_resp_err_t const error = error_of(rd_kafka_commit(client, list.get(), 0), *list);
         if (error != RD_KAFKA_RESP_ERR_NO_ERROR) {
             reporter_.tell({.kind = Kind::commit_failed, .text = rd_kafka_err2name(error)},
                            positions);
@@ -195,23 +120,94 @@ MessageIdentity identity_of(const rd_kafka_message_t& message) {
         MessageIdentity{broker::hash_bytes(value), 0, static_cast<std::uint32_t>(value.size())});
 }
 
-class LiveApplication final : public KafkaReports {
+/// What members and producers have in common. Neither destroys its clients, which may take long
+/// without a coordinator.
+class OrderedApplication {
+public:
+    OrderedApplication(MemberSettings settings, int orders)
+        : settings_{std::move(settings)}, reporter_{settings_}, orders_socket_{orders} {
+        if (!settings_.producer.empty()) {
+            transactor_.emplace(settings_, reporter_);
+        }
+    }
+    OrderedApplication(const OrderedApplication&) = delete;
+    OrderedApplication& operator=(const OrderedApplication&) = delete;
+    virtual ~OrderedApplication() = default;
+
+    /// Plays the transactions that a producer is told to.
+    [[noreturn]] void produce() {
+        obey();
+        transactor_->init();
+        for (std::uint64_t played = 0; !orders_.leaves; obey()) {
+            if (std::exchange(played, orders_.transactions) == orders_.transactions) {
+                std::this_thread::sleep_for(1ms);
+                continue;
+            }
+            std::vector<MemberEntry> const messages = orders_.messages;
+            transactor_->begin();
+            for (const MemberEntry& message : messages) {
+                transactor_->send(message);
+                work_for(settings_.transaction_ns / std::ssize(messages));
+            }
+            transactor_->end(orders_);
+        }
+        ::_exit(0);
+    }
+
+protected:
+    /// What goes on while the application works or stalls.
+    virtual void meanwhile() {}
+
+    /// Takes the newest orders, and returns only when they let the application run.
+    void obey() {
+        for (;; std::this_thread::sleep_for(tick)) {
+            while (std::optional<std::string> const text = receive_message(orders_socket_)) {
+                orders_ = decode_message<MemberOrders>(*text).value_or(orders_);
+            }
+            if (transactor_) {
+                transactor_->work(orders_);
+            }
+            if (!orders_.stalls) {
+                return;
+            }
+            meanwhile();
+        }
+    }
+
+    void work_for(std::int64_t nanoseconds) {
+        Clock::time_point const until = Clock::now() + std::chrono::nanoseconds{nanoseconds};
+        for (obey(); !orders_.hurries && Clock::now() < until; obey()) {
+            meanwhile();
+            std::this_thread::sleep_until(std::min(until, Clock::now() + tick));
+        }
+    }
+
+    MemberSettings settings_;
+    Reporter reporter_;
+    MemberOrders orders_;
+    std::optional<Transactor> transactor_;
+
+private:
+    int orders_socket_;
+};
+
+class LiveApplication final : public KafkaReports, private OrderedApplication {
 public:
     LiveApplication(MemberSettings settings, int orders)
-        : settings_{std::move(settings)}, orders_socket_{orders}, reporter_{settings_} {
-        KafkaSettings kafka;
-        for (const auto& [key, value] : settings_.kafka) {
-            kafka.emplace_back(key.c_str(), value);
+        : OrderedApplication{std::move(settings), orders} {
+        for (const auto& [key, value] : settings_.consumer) {
             instance_id_ = key == "group.instance.id" ? value : instance_id_;
         }
-        client_ =
-            connect_kafka(RD_KAFKA_CONSUMER, settings_.brokers, settings_.client_id, kafka, this);
+        client_ = connect_kafka(RD_KAFKA_CONSUMER, settings_.access, settings_.client_id,
+                                settings_.consumer, this);
         rd_kafka_poll_set_consumer(client_.get());
     }
 
-    /// Never destroys the client, which may take long without a coordinator.
     [[noreturn]] void run() {
         obey();
+        if (transactor_) {
+            transactor_->init();
+        }
         reporter_.tell({Kind::joining});
         while (!orders_.leaves) {
             if (subscribed_without_ != orders_.dropped_topic) {
@@ -229,7 +225,11 @@ public:
         ::_exit(0);
     }
 
-    void join_answered() override { reporter_.tell({Kind::join_answered}); }
+    void answered(KafkaApi api) override {
+        if (api == KafkaApi::join_group) {
+            reporter_.tell({Kind::join_answered});
+        }
+    }
 
     void rebalanced(rd_kafka_resp_err_t what,
                     const rd_kafka_topic_partition_list_t& list) override {
@@ -242,18 +242,9 @@ public:
     }
 
 private:
-    /// Takes the newest orders, and returns only when they let the application run.
-    void obey() {
-        for (;; std::this_thread::sleep_for(tick)) {
-            while (std::optional<std::string> const text = receive_message(orders_socket_)) {
-                orders_ = decode_message<MemberOrders>(*text).value_or(orders_);
-            }
-            if (!orders_.stalls) {
-                return;
-            }
-            if (settings_.commits_while_handling) {
-                maybe_commit_automatically();
-            }
+    void meanwhile() override {
+        if (settings_.commits_while_handling) {
+            maybe_commit_automatically();
         }
     }
 
@@ -277,8 +268,9 @@ private:
     }
 
     void poll() {
+        // Also with a full batch, which an abort has left: only a poll shows a rebalance.
         for (int timeout_ms = static_cast<int>(tick.count());
-             batch_.size() < settings_.poll_records; timeout_ms = 0) {
+             timeout_ms > 0 || batch_.size() < settings_.poll_records; timeout_ms = 0) {
             KafkaMessage const message{rd_kafka_consumer_poll(client_.get(), timeout_ms)};
             if (message == nullptr) {
                 return;
@@ -309,6 +301,10 @@ private:
         if (batch_.empty()) {
             return;
         }
+        if (transactor_) {
+            transact();
+            return;
+        }
         if (settings_.commit == CommitMode::before_handling) {
             commit_and_wait();
         }
@@ -320,16 +316,33 @@ private:
         }
     }
 
-    void handle(const MemberEntry& record) {
-        std::chrono::nanoseconds const takes{
-            settings_.handling_ns[handled_++ % settings_.handling_ns.size()]};
-        Clock::time_point const until = Clock::now() + takes;
-        for (obey(); !orders_.hurries && Clock::now() < until; obey()) {
-            if (settings_.commits_while_handling) {
-                maybe_commit_automatically();
+    /// Writes a message into the next partition for each message of a producer. After an abort the
+    /// batch stays for the next transaction.
+    void transact() {
+        auto const partitions = static_cast<std::uint32_t>(reporter_.names().size());
+        Positions offsets;
+        transactor_->begin();
+        for (const MemberEntry& input : batch_) {
+            handle(input);
+            offsets[input.partition] = input.offset + 1;
+            if (input.message.run == settings_.run_id &&
+                input.message.client < first_output_client) {
+                transactor_->send(
+                    {.partition = (input.partition + 1) % partitions,
+                     .message = {settings_.run_id, first_output_client + settings_.instance,
+                                 outputs_++}});
             }
-            std::this_thread::sleep_until(std::min(until, Clock::now() + tick));
+            work_for(settings_.transaction_ns / std::ssize(batch_));
         }
+        transactor_->send_offsets(offsets, group_, generation_of(group_));
+        obey();
+        if (transactor_->end(orders_)) {
+            batch_.clear();
+        }
+    }
+
+    void handle(const MemberEntry& record) {
+        work_for(settings_.handling_ns[handled_++ % settings_.handling_ns.size()]);
         reporter_.tell({.kind = Kind::handled, .entries = {record}});
     }
 
@@ -352,7 +365,8 @@ private:
 
     void on_assigned(Positions added) {
         positions_.insert(added.begin(), added.end());
-        std::int64_t const generation = generation_of(client_.get());
+        group_.reset(rd_kafka_consumer_group_metadata(client_.get()));
+        std::int64_t const generation = generation_of(group_);
         char* const member_id = rd_kafka_memberid(client_.get());
         reporter_.tell(
             {.kind = Kind::assigned,
@@ -378,6 +392,7 @@ private:
         }
         committer_.wait();
         std::erase_if(positions_, [&](const auto& one) { return revoked.contains(one.first); });
+        std::erase_if(batch_, [&](const auto& one) { return revoked.contains(one.partition); });
         reporter_.tell({Kind::revoked}, positions_);
         // A cooperative member gives up partitions after a join, unless it has lost them.
         if ((is_lost || !is_cooperative()) && !orders_.leaves) {
@@ -418,9 +433,8 @@ private:
         reporter_.tell({Kind::fetching});
         for (;; wait_to_retry()) {
             KafkaList const list = reporter_.list_of(partitions);
-            if (Reporter::error_of(
-                    rd_kafka_committed(client_.get(), list.get(), request_timeout_ms), *list) ==
-                RD_KAFKA_RESP_ERR_NO_ERROR) {
+            if (error_of(rd_kafka_committed(client_.get(), list.get(), request_timeout_ms),
+                         *list) == RD_KAFKA_RESP_ERR_NO_ERROR) {
                 Positions committed = reporter_.positions_of(*list);
                 reporter_.tell({Kind::fetched}, committed);
                 return committed;
@@ -454,18 +468,17 @@ private:
         std::array<char, 512> why{};
         if (rd_kafka_fatal_error(client_.get(), why.data(), why.size()) !=
             RD_KAFKA_RESP_ERR_NO_ERROR) {
-            reporter_.tell({.kind = Kind::troubled, .text = why.data()});
-            ::_exit(1);
+            reporter_.give_up(why.data());
         }
     }
 
-    MemberSettings settings_;
-    int orders_socket_;
-    Reporter reporter_;
     Committer committer_{reporter_};
     KafkaClient client_;
     std::string instance_id_;  // empty: the member is not static
-    MemberOrders orders_;
+    /// As of its last assignment: librdkafka forgets the generation when a session ends, and a
+    /// coordinator takes offsets without one from anybody.
+    KafkaGroup group_;
+    std::uint32_t outputs_ = 0;
     std::optional<std::int64_t> subscribed_without_;  // none: it has not subscribed yet
     Positions positions_;                             // of the partitions that it owns
     std::vector<MemberEntry> batch_;                  // polled, and not yet handled
@@ -475,14 +488,17 @@ private:
 
 }  // namespace
 
-void run_member(std::string_view settings, std::string_view orders) {
-    std::optional<MemberSettings> decoded = decode_message<MemberSettings>(settings);
+void run_member(std::string_view orders) {
     int socket = -1;
     std::from_chars(orders.data(), orders.data() + orders.size(), socket);
-    if (!decoded || decoded->handling_ns.empty() || socket < 0) {
+    auto settings = receive_message(socket).and_then(decode_message<MemberSettings>);
+    if (!settings) {
         fail_with(ExitCode::usage, "only `brokersim live` starts members");
     }
-    LiveApplication{std::move(*decoded), socket}.run();
+    if (settings->consumer.empty()) {
+        OrderedApplication{std::move(*settings), socket}.produce();
+    }
+    LiveApplication{std::move(*settings), socket}.run();
 }
 
 }  // namespace brokersim

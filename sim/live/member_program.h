@@ -1,4 +1,5 @@
 // The program of a group member in a live run: an application on librdkafka's high-level consumer.
+// A transactional producer runs it without the consumer.
 //
 // Each instance is a process of its own, so that SIGKILL and SIGSTOP strike it as they would in
 // production. It reads MemberOrders from a socket, and sends MemberReports to its standard output.
@@ -11,8 +12,8 @@ namespace brokersim {
 /// The first argument with which `brokersim-live` starts itself as a member.
 inline constexpr std::string_view member_word = "--group-member";
 
-/// Runs a member until it has left, or librdkafka has a fatal error. settings: encoded
-/// MemberSettings. orders: the number of the socket.
-[[noreturn]] void run_member(std::string_view settings, std::string_view orders);
+/// Runs a member until it has left, or librdkafka has a fatal error. orders: the number of the
+/// socket, in which MemberSettings wait.
+[[noreturn]] void run_member(std::string_view orders);
 
 }  // namespace brokersim

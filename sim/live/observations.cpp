@@ -22,7 +22,7 @@ using reports::OpType;
 void Observations::add_producer(const ProducerConfig& config) {
     constexpr std::array words = {reports::Acks::zero, reports::Acks::one, reports::Acks::all};
     producers_.push_back({words[static_cast<std::size_t>(config.acks)], config.idempotent,
-                          ResendBounds{config.retry_backoff}});
+                          config.transaction_records > 0, ResendBounds{config.retry_backoff}});
 }
 
 void Observations::sent(std::int64_t time_ns, const Message& message) {
@@ -37,6 +37,7 @@ void Observations::sent(std::int64_t time_ns, const Message& message) {
 
 void Observations::done(std::int64_t time_ns, const Message& message, const DeliveryReport& report,
                         std::int64_t offset, std::optional<std::uint32_t> host) {
+    catch_up();
     Producer& producer = producers_[message.producer];
     producer.bounds.on_delivery(message.sequence, report);
     reports::SendMop const mop{recorder_.key(message.partition),
@@ -77,10 +78,12 @@ void Observations::counted(std::uint32_t producer, const ProducerStatistics& sta
 }
 
 void Observations::read(std::int64_t time_ns, std::uint32_t client, std::uint32_t partition,
-                        std::int64_t offset, const broker::ByteSpan* value) {
+                        std::int64_t offset, const broker::ByteSpan* value,
+                        bool reads_uncommitted) {
     if (value != nullptr && earlier_.wrote(*value)) {
         return;
     }
+    catch_up();
     bool const is_corrupt = value == nullptr;
     reports::Record const record{offset,
                                  is_corrupt ? reports::no_value : recorder_.value_read(*value)};
@@ -89,6 +92,9 @@ void Observations::read(std::int64_t time_ns, std::uint32_t client, std::uint32_
                                      .records = {&record, is_corrupt ? 0U : 1U},
                                      .corrupt = {&offset, is_corrupt ? 1U : 0U}};
         history.poll_done(time_ns, recorder_.poller(client, partition), OpType::ok, {&part, 1});
+        if (reads_uncommitted) {
+            history.mark_uncommitted();
+        }
     });
 }
 
@@ -183,7 +189,8 @@ void Observations::check_totals(std::uint64_t run_id, const FinalLogs& logs,
         }
     }
     for (std::size_t i = 0; i < stored.size(); ++i) {
-        if (std::uint64_t const sent = producers_[i].bounds.transmissions_max(); stored[i] > sent) {
+        if (std::uint64_t const sent = producers_[i].bounds.transmissions_max();
+            stored[i] > sent && !producers_[i].is_transactional) {
             violations.add("B4", 0, [&] {
                 return fmt::format(
                     "the logs hold {} records of producer p{}, which transmitted only {} with all "

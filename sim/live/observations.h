@@ -31,6 +31,10 @@ public:
     Observations(Recorder& recorder, const EarlierRounds& earlier)
         : recorder_{recorder}, earlier_{earlier} {}
 
+    /// Takes the reports that other processes have sent so far. An answer to this process may be
+    /// the effect of a request in one of them, so it is called before an answer is recorded.
+    std::function<void()> catch_up = [] {};
+
     /// Producers are numbered from 0, in the order of these calls.
     void add_producer(const ProducerConfig& config);
     /// A message, numbered from 0 among those of its producer.
@@ -47,7 +51,7 @@ public:
     void counted(std::uint32_t producer, const ProducerStatistics& statistics);
     /// Records a record that a consumer received. value: nullptr if its checksum was wrong.
     void read(std::int64_t time_ns, std::uint32_t client, std::uint32_t partition,
-              std::int64_t offset, const broker::ByteSpan* value);
+              std::int64_t offset, const broker::ByteSpan* value, bool reads_uncommitted);
     /// Records that the consumer restarted at the log start.
     void sought(std::int64_t time_ns, std::uint32_t client, std::uint32_t partition);
     /// The event waits for take_events(), so that it follows the answers that clients have received
@@ -65,6 +69,8 @@ public:
     };
     Place reserve(std::int64_t time_ns);
     void of_group(Place place, reports::ProcessId process, const reports::GroupOp& op);
+    /// Records what `write` adds to the history.
+    void add(std::function<void(reports::History&)> write) { writes_.push_back(std::move(write)); }
     void polled(std::int64_t time_ns, reports::ProcessId process, const reports::PollPart& part);
 
     /// Whether every producer has reported statistics that include all of its deliveries.
@@ -80,6 +86,7 @@ private:
     struct Producer {
         reports::Acks acks;
         bool idempotent;
+        bool is_transactional;  // then processes send its messages
         ResendBounds bounds;
     };
     struct Leadership {

@@ -67,7 +67,10 @@ void stretch(RunConfig& config, double factor) {
     for (broker::TopicConfig& topic : config.topics) {
         multiply(topic.retention_time);
     }
-    multiply.all(config.tuning.broker.retention_time, config.virtual_time);
+    multiply.all(config.tuning.broker.retention_time, config.virtual_time, config.transaction_time,
+                 config.transaction_timeout);
+    // Kafka's default of transaction.max.timeout.ms.
+    config.transaction_timeout = std::min(config.transaction_timeout, Duration{900'000'000'000});
 }
 
 }  // namespace brokersim

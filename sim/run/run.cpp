@@ -171,8 +171,10 @@ reports::CheckCounts RunResult::check_counts() const {
         counts.push_back({std::string{rule_names[i]}, checks.of(static_cast<Rule>(i))});
     }
     for (Code const code : judged ? reports::anomaly_codes : std::span<const Code>{}) {
-        counts.push_back({std::string{reports::code_name(code)},
-                          judgement.looked_at[static_cast<std::size_t>(code)]});
+        if (!reports::is_of_transactions(code) || judgement.transactions.total() > 0) {
+            counts.push_back({std::string{reports::code_name(code)},
+                              judgement.looked_at[static_cast<std::size_t>(code)]});
+        }
     }
     if (!system.empty()) {  // most rules, and all stages, are of the broker alone
         std::erase_if(counts, [](const reports::CheckCount& one) { return one.times == 0; });
@@ -189,13 +191,16 @@ void trust_plants() {
 }
 
 RunResult run_once(const Scenario& scenario, std::uint64_t seed, const RunOptions& options) {
-    if (!scenario.plant.empty() && !trusts_plants) {
+    bool const has_transactions = scenario.workload.has_transactions();
+    if (has_transactions || (!scenario.plant.empty() && !trusts_plants)) {
         RunResult refused;
         refused.scenario = scenario.name;
         refused.seed = seed;
         refused.verdict = RunVerdict::void_run;
         refused.add_void(VoidReason::fault_refused,
-                         "run_once cannot plant " + scenario.plant + "; `brokersim run` can");
+                         has_transactions
+                             ? "a simulation has no transactions; `live --cluster` plays them"
+                             : "run_once cannot plant " + scenario.plant + "; `brokersim run` can");
         return refused;
     }
     if (options.timeline != nullptr) {

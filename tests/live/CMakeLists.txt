@@ -14,4 +14,4 @@ endif()
 # These tests mostly wait, so they start early: the processors would idle if one came last.
 # The release that the upgrade tests build needs libexpected-dev.
 brokersim_pytest(SECOND_TIER COST 20 TARGETS brokersim live mock_cluster slow_connect ${planted}
-    PACKAGES libexpected-dev)
+    PACKAGES libexpected-dev openssl python3-kafka)

@@ -6,10 +6,9 @@ import subprocess
 
 import pytest
 
-from cluster import Cluster, free_port
-from environment import BROKERD, BROKERSIM, ROOT
+from environment import BROKERSIM, ROOT
 from live_case import MOCK, Live, fault, scenario
-from lying_proxy import METADATA, LyingProxy
+from lying_proxy import METADATA
 
 BOTH_WORLDS = "group-resumes-after-failover"
 FORGETS = "coordinator-forgets-offsets"
@@ -148,15 +147,6 @@ class TestMembers(Groups):
 
 
 class TestOtherClusters(Groups):
-    def behind(self, relay, *flags):
-        cluster = self.cleanup.enter_context(Cluster(BROKERD, 1, ("--topic", "orders:2", *flags)))
-        front = free_port()
-        cluster.flags += ["--advertise", f"127.0.0.1:{front}"]
-        proxy = LyingProxy(front, int(cluster.addresses[0].split(":")[1]), relay=relay)
-        self.cleanup.callback(proxy.close)
-        cluster.form()
-        return ["--cluster", f"127.0.0.1:{front}", "--topic", "orders"]
-
     def test_coordinator_is_killed_in_two_rounds(self):
         text = self.live(BOTH_WORLDS, *self.hand_made(*OFFSETS), "--rounds", "2", "--keep")
         assert "2 pass" in text

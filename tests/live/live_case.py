@@ -5,8 +5,9 @@ import subprocess
 
 import pytest
 
-from cluster import Cluster
+from cluster import Cluster, free_port
 from environment import BROKERD, BROKERSIM, BUILD, ROOT
+from lying_proxy import LyingProxy
 
 MOCK = str(BUILD / "tests/live/mock_cluster")
 SLOW_CONNECT = str(BUILD / "tests/live/libslow_connect.so")
@@ -57,6 +58,17 @@ class Live:
     def time_of(self, words):
         return next(float(line.split()[0]) for line in self.kept("timeline.txt").splitlines()
                     if words in line)
+
+    def behind(self, relay, *flags, topic="orders:2", **options):
+        """Starts one broker behind a LyingProxy, and returns the options that name it."""
+        self.cluster = cluster = self.cleanup.enter_context(
+            Cluster(BROKERD, 1, ("--topic", topic, *flags)))
+        front = free_port()
+        cluster.flags += ["--advertise", f"127.0.0.1:{front}"]
+        proxy = LyingProxy(front, int(cluster.addresses[0].split(":")[1]), relay=relay, **options)
+        self.cleanup.callback(proxy.close)
+        cluster.form()
+        return ["--cluster", f"127.0.0.1:{front}", "--topic", "orders"]
 
     def hand_made(self, *flags, before_stop="true", **replaced):
         """Starts brokers as a user would, and returns the options that hand them to `live`.

@@ -4,7 +4,7 @@ import socket
 import struct
 import threading
 
-PRODUCE, LIST_OFFSETS, METADATA, CREATE_TOPICS = 0, 2, 3, 19
+PRODUCE, LIST_OFFSETS, METADATA, API_VERSIONS, CREATE_TOPICS = 0, 2, 3, 18, 19
 TWICE = "twice"  # instead of an error code: the broker gets it twice
 UNANSWERED = "unanswered"  # instead of an error code: the broker gets it, then the line is silent
 
@@ -22,6 +22,19 @@ def read_exactly(source, size):
 def read_frame(source):
     (size,) = struct.unpack(">i", read_exactly(source, 4))
     return read_exactly(source, size)
+
+
+def write_frame(target, frame):
+    target.sendall(struct.pack(">i", len(frame)) + frame)
+
+
+def offering(request, answer, *apis):
+    """An answer to ApiVersions (versions 0 and 3) with further (key, lowest, highest) versions."""
+    tags = b"\0" if request.version == 3 else b""
+    size = 1 if tags else 4
+    count = int.from_bytes(answer[6:6 + size], "big") + len(apis)
+    more = b"".join(struct.pack(">hhh", *api) + tags for api in apis)
+    return answer[:6] + count.to_bytes(size, "big") + more + answer[6 + size:]
 
 
 class Request:
@@ -62,13 +75,14 @@ class Request:
 
 class LyingProxy:
     def __init__(self, port, target, error_for=lambda number: None, lag=0,
-                 relay=lambda request, ask: ask(request.frame)):
+                 relay=lambda request, ask: ask(request.frame), admit=lambda near, ask: near):
         """error_for(N): the error code that the Nth produce request gets; None: it passes.
 
         lag: by how much the offsets in answers to ListOffsets (versions 1 to 3) are too low.
         relay(REQUEST, ASK): the answer to a request that passes; ASK(FRAME) gets the broker's.
+        admit(SOCKET, ASK): the socket of a new client after its login.
         """
-        self.lag, self.relay = lag, relay
+        self.lag, self.relay, self.admit = lag, relay, admit
         self.target, self.error_for, self.produced, self.dropped = target, error_for, 0, 0
         self.timeouts_ms = []  # of the produce requests
         self.listener = socket.create_server(("127.0.0.1", port))
@@ -88,13 +102,15 @@ class LyingProxy:
 
     def serve(self, near):
         """One request at a time, so that answers keep their order."""
-        far = socket.create_connection(("127.0.0.1", self.target))
+        far = socket.socket()
 
         def ask(frame):
-            far.sendall(struct.pack(">i", len(frame)) + frame)
+            write_frame(far, frame)
             return read_frame(far)
 
         try:
+            far.connect(("127.0.0.1", self.target))
+            near = self.admit(near, lambda frame: self.relay(Request(frame), ask))
             while True:
                 frame = read_frame(near)
                 request = Request(frame)
@@ -105,7 +121,7 @@ class LyingProxy:
                     error = self.error_for(self.produced)
                 if error == UNANSWERED:
                     self.dropped += 1
-                    far.sendall(struct.pack(">i", len(frame)) + frame)
+                    write_frame(far, frame)
                     while True:
                         read_frame(near)
                 if error == TWICE:
@@ -121,7 +137,7 @@ class LyingProxy:
                     if offset > self.lag:
                         self.dropped += 1
                         answer = answer[:-8] + struct.pack(">q", offset - self.lag)
-                near.sendall(struct.pack(">i", len(answer)) + answer)
+                write_frame(near, answer)
         except OSError:
             pass
         finally:

@@ -28,14 +28,19 @@ std::string default_json(const KeyRow& row) {
     return bare ? std::string{row.fallback} : json_quoted(row.fallback);
 }
 
-/// A file with a key of the workload also names a group, which the keys of members need.
-constexpr std::string_view group = R"("group": "billing")";
+/// A file with a key of the workload also has what the keys of members and of transactions need.
+std::string_view context_of(const KeyRow& row) {
+    bool const needs_transactions =
+        row.key == "isolation" ||
+        (row.key.starts_with("transaction_") && row.key != "transaction_records");
+    return needs_transactions ? R"("transaction_records": 5)" : R"("group": "billing")";
+}
 
 /// The members of a file that gives only this key.
 std::string only_key(const KeyRow& row, const std::string& json) {
     std::string const member = fmt::format(R"("{}": {})", row.key, json);
     if (row.place == "workload") {
-        return fmt::format(R"("workload": {{{}, {}}})", group, member);
+        return fmt::format(R"("workload": {{{}, {}}})", context_of(row), member);
     }
     std::size_t const dot = row.place.find('.');
     return dot == std::string_view::npos
@@ -48,12 +53,12 @@ std::string only_key(const KeyRow& row, const std::string& json) {
 
 TEST_CASE("keys: the documented default is the value of an absent key", "[scenarios]") {
     std::string const plain = write_scenario(good(""));
-    std::string const grouped = write_scenario(good(fmt::format(R"("workload": {{{}}})", group)));
     for (const KeyRow& row : key_table()) {
         if (has_word(single_places, row.place) && !row.fallback.empty()) {
             INFO(row.place << "." << row.key);
+            std::string const workload = fmt::format(R"("workload": {{{}}})", context_of(row));
             CHECK(write_scenario(good(only_key(row, default_json(row)))) ==
-                  (row.place == "workload" ? grouped : plain));
+                  (row.place == "workload" ? write_scenario(good(workload)) : plain));
         }
     }
 }

@@ -85,7 +85,7 @@ if(TARGET brokersim_live)
     brokersim_test(test_live SECOND_TIER SIM_HEADERS
         SOURCES live/broker_commands_test.cpp live/earlier_rounds_test.cpp live/playable_test.cpp
                 live/resend_bounds_test.cpp live/send_limit_test.cpp live/failover_test.cpp
-                live/foreign_topics_test.cpp live/stretch_test.cpp
+                live/foreign_topics_test.cpp live/stretch_test.cpp live/kafka_access_test.cpp
                 ${PROJECT_SOURCE_DIR}/sim/command/planted.cpp
         LINK brokersim::live)
     target_compile_definitions(test_live PRIVATE BROKERSIM_LIBRARY_DIR="scenarios/library")

@@ -91,6 +91,28 @@ void check_members(Meaning& m) {
     }
 }
 
+/// Only a transactional producer is a process that the faults of members can strike.
+void check_transactions(Meaning& m, const Element& element, const Target& target,
+                        const std::string& at) {
+    const WorkloadSpec& workload = m.scenario.workload;
+    if (element.kind->target != TargetUse::members || !m.good({"/workload", at})) {
+        return;
+    }
+    bool const is_producer = target.kind == TargetKind::client;
+    if (is_producer && element.kind->name == "member_resubscribe") {
+        m.error(at, "SCN224", "a producer has no subscription");
+    } else if (is_producer && workload.transaction_records.smallest() == 0) {
+        m.error(at, "SCN224",
+                fmt::format("{} can strike {} only if it is transactional", element.kind->name,
+                            target.text),
+                R"(write "transaction_records": 5 in the workload)");
+    } else if (!is_producer && element[arg::part] == StallPart::end_txn &&
+               workload.commit.smallest() != to_number(CommitMode::transaction)) {
+        m.error(at, "SCN224", "only a member with transactions sends an EndTxn",
+                R"(write "commit": "transaction" in the workload)");
+    }
+}
+
 void check_fault(Meaning& m, const Element& element, const std::string& at) {
     FaultKind const kind = element.kind;
     std::string const group{element.text(arg::group)};
@@ -155,6 +177,11 @@ void check_consumer_groups(Meaning& m) {
             continue;  // it only keeps a swarm from drawing the kind
         }
         check_fault(m, fault.element, fault.at);
+        for (const Target& target : fault.random == nullptr || fault.random->targets.empty()
+                                        ? std::vector{fault.element.target}
+                                        : fault.random->targets) {
+            check_transactions(m, fault.element, target, fault.at);
+        }
         for (std::size_t i = 0; fault.random != nullptr && i < fault.random->events.size(); ++i) {
             check_group_event(m, fault.random->events[i], pointer_to(fault.at + "/events", i));
         }

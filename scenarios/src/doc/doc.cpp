@@ -142,7 +142,8 @@ std::string_view target_text(TargetUse use) {
         case TargetUse::clients:
             return "target: clients, client(p1), client(c1), member(g), member(g/1), members(g)";
         case TargetUse::members:
-            return "target: member(g) for a random member of the group g, member(g/1), members(g)";
+            return "target: member(g) for a random member of the group g, member(g/1), members(g); "
+                   "client(p1) if it is transactional";
     }
     return "";
 }

@@ -138,7 +138,7 @@ void draw_random_fault(Draws& draws, const RandomFault& fault, const FaultPhase&
     };
     Element common = fault;
     common.scripted = false;
-    common.target = default_target(fault, phase);
+    common.target = fault.targets.empty() ? default_target(fault, phase) : fault.targets.front();
     if (fault.kind->placement == Placement::per_message) {
         Element element = common;
         element.id = drawn_id(fault.kind, 1);

@@ -124,7 +124,7 @@ void check_target(Reading& in, const Target& aim, const Span& span, const std::s
         return;
     }
     bool const fits = use == TargetUse::members
-                          ? names_members(aim)
+                          ? names_members(aim) || (aim.kind == TargetKind::client && !aim.consumer)
                           : aim.kind == TargetKind::same || aim.kind == TargetKind::zone ||
                                 (aim.kind != TargetKind::rest &&
                                  (use == TargetUse::clients) == names_clients(aim));

@@ -108,9 +108,10 @@ void add_canaries(const std::vector<std::string>& roots, std::optional<std::stri
     std::ranges::sort(paths);
 }
 
-/// Its scenarios run only by name: they need optional modules, and some of them fail.
-std::string systems_folder() {
-    return shared_path("scenarios/systems");
+/// Their scenarios run only by name: they need optional modules or a cluster, and some of them
+/// fail.
+std::vector<std::string> folders_by_name() {
+    return {shared_path("scenarios/systems"), shared_path("scenarios/live")};
 }
 
 }  // namespace
@@ -219,7 +220,7 @@ FoundScenarios find_scenario(const std::string& name_or_path,
     found.paths = scenarios_below(roots, name_or_path);
     add_canaries(roots, name_or_path, found.paths);
     if (found.paths.empty()) {
-        found.paths = scenarios_below({systems_folder()}, name_or_path);
+        found.paths = scenarios_below(folders_by_name(), name_or_path);
     }
     if (found.paths.size() == 1) {
         return found;
@@ -237,7 +238,7 @@ FoundScenarios find_scenario(const std::string& name_or_path,
     }
     std::vector<std::string> names;
     std::vector<std::string> searched = roots;
-    searched.push_back(systems_folder());
+    searched.append_range(folders_by_name());
     std::vector<std::string> all = scenarios_below(searched, std::nullopt);
     add_canaries(roots, std::nullopt, all);
     for (const std::string& path : all) {

@@ -46,6 +46,7 @@ struct ProducerConfig {
     Duration request_timeout;
     Duration ack_timeout;  // how long brokers may wait for replicas; 0: request_timeout
     Duration delivery_timeout;
+    std::uint32_t transaction_records = 0;  // maximum messages per transaction; 0: it has none
 
     /// The timeout field of a produce request. Kafka's Java producer sends its own request timeout
     /// there; librdkafka sends a shorter one.
@@ -180,6 +181,11 @@ struct RunConfig {
     std::vector<Expectation> expectations;  // with that of max_ack_gap
     std::vector<Zone> zones;                // empty: the cluster has none
     Duration zone_latency;
+
+    Duration transaction_time;  // over which a transaction spreads its sends
+    Duration transaction_timeout;
+    Probability transaction_aborts;  // that a producer aborts on purpose
+    bool reads_uncommitted = false;  // the consumers; members and the final read never do
 };
 
 /// Draws a run. Each value has a random stream named by its JSON pointer, so adding, moving or
@@ -196,6 +202,11 @@ void add_survey(RunConfig& config);
 
 /// Whether retention or a fault may delete records, and so advance a log start offset.
 bool deletes_records(const RunConfig& config);
+
+inline bool has_transactions(const RunConfig& config) {
+    return std::ranges::any_of(config.producers, &ProducerConfig::transaction_records) ||
+           std::ranges::contains(config.members, CommitMode::transaction, &MemberConfig::commit);
+}
 
 /// Whether some broker is to run the previous version.
 inline bool needs_previous_version(const RunConfig& config) {

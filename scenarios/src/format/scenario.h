@@ -138,8 +138,9 @@ enum class Assignor : std::uint8_t { range, round_robin, cooperative };
 /// The client library whose behaviour a simulated member has.
 enum class MemberClient : std::uint8_t { java, librdkafka };
 
-/// When a member commits: at intervals, or for each poll before or after it handles the records.
-enum class CommitMode : std::uint8_t { automatic, before_handling, after_handling };
+/// When a member commits: at intervals, or for each poll before or after it handles the records, or
+/// in one transaction with what it writes for them.
+enum class CommitMode : std::uint8_t { automatic, before_handling, after_handling, transaction };
 
 /// Kafka's auto.offset.reset.
 enum class OffsetReset : std::uint8_t { earliest, latest };
@@ -198,6 +199,18 @@ struct WorkloadSpec {
     Distribution handling_time = Distribution::fixed(0);  // drawn per record
     Distribution metadata_lag = Distribution::fixed(0);   // drawn per process
 
+    Distribution transaction_records = Distribution::fixed(0);  // per producer; 0: no transactions
+    // The keys below are unused without transactions.
+    Distribution transaction_time = Distribution::fixed(20'000'000);
+    Distribution transaction_timeout = Distribution::fixed(10'000'000'000);
+    Probability transaction_aborts{100'000'000};
+    Distribution isolation = Distribution::fixed(0);  // 1: read_uncommitted
+
+    /// Whether a run may have transactions, which only `live` plays.
+    [[nodiscard]] bool has_transactions() const {
+        return transaction_records.largest() > 0 ||
+               commit.largest() == static_cast<std::int64_t>(CommitMode::transaction);
+    }
     /// The number of members of all groups together.
     [[nodiscard]] Distribution member_count() const {
         return group.empty() ? Distribution::fixed(0) : members.value_or(consumers);

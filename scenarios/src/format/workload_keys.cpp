@@ -53,6 +53,24 @@ constexpr Key<WorkloadSpec> of_each(Key<WorkloadSpec> row) {
     return of_group(row);
 }
 
+void need_transactions(Reading& in, WorkloadSpec& workload) {
+    if (in.has(in.key()) && !workload.has_transactions()) {
+        in.error(
+            in.key(), "SCN208",
+            fmt::format("{} is only effective with transactions, but there are none", in.key()),
+            R"(write "transaction_records": 5, or for a group "commit": "transaction")");
+    }
+}
+
+bool writes_transactions(const Writing& /*out*/, const WorkloadSpec& workload) {
+    return workload.has_transactions();
+}
+
+/// Makes `row` a key that only a workload with transactions has.
+constexpr Key<WorkloadSpec> of_transactions(Key<WorkloadSpec> row) {
+    return row.checked_by(need_transactions).written_if(writes_transactions);
+}
+
 void read_step_trigger(Reading& in, StepSpec& step) {
     std::optional<Trigger> trigger = read_trigger(in, Arming::refused);
     if (trigger && trigger->kind == Trigger::Kind::at) {
@@ -204,7 +222,9 @@ constexpr Key<WorkloadSpec> workload_rows[] = {
         "rebalance; at least its session_timeout").range(10 * ms, hour).or_else("10s")),
     of_each(key<&WorkloadSpec::commit, &MemberConfig::commit>("commit", word,
         "when a member commits: at intervals (auto), or for each poll, before or after it handles "
-        "the records").of("auto before_handling after_handling").or_else("auto")),
+        "the records. transaction: a read-process-write loop, which writes one message for each "
+        "input, and commits those with its offsets; only `live --cluster` plays it")
+        .of("auto before_handling after_handling transaction").or_else("auto")),
     of_each(key<&WorkloadSpec::commit_every, &MemberConfig::commit_every>("commit_every", duration,
         "time between two automatic commits").range(ms, hour).or_else("1s")),
     of_each(key<&WorkloadSpec::offset_reset, &MemberConfig::offset_reset>("offset_reset", word,
@@ -223,6 +243,23 @@ constexpr Key<WorkloadSpec> workload_rows[] = {
         "metadata_lag", duration,
         "time until a new process knows of the last partition, drawn per process")
         .range(0, minute).or_else("0s")),
+    key<&WorkloadSpec::transaction_records, &ProducerConfig::transaction_records>(
+        "transaction_records", integer,
+        "maximum messages in a transaction of a producer, which then has acks=all and idempotence; "
+        "0: no transactions. Only `live --cluster` plays them")
+        .range(0, 1'000).or_else("0").drawn(Pass::per_producer).written_if(writes_transactions),
+    of_transactions(key<&WorkloadSpec::transaction_time, &RunConfig::transaction_time>(
+        "transaction_time", duration, "time over which a transaction spreads its sends")
+        .range(0, hour).or_else("20ms")),
+    of_transactions(key<&WorkloadSpec::transaction_timeout, &RunConfig::transaction_timeout>(
+        "transaction_timeout", duration, "time after which the coordinator aborts a transaction")
+        .range(second, 15 * minute).or_else("10s")),
+    of_transactions(key<&WorkloadSpec::transaction_aborts, &RunConfig::transaction_aborts>(
+        "transaction_aborts", probability, "share of the transactions that are aborted on purpose")
+        .range(0, 1'000'000'000).or_else("0.1")),
+    of_transactions(key<&WorkloadSpec::isolation, &RunConfig::reads_uncommitted>("isolation", word,
+        "isolation level of the consumers; members always read committed records")
+        .of("read_committed read_uncommitted").or_else("read_committed")),
     objects<&WorkloadSpec::steps, step_keys, as_lines>("steps",
         "bursts of messages, instead of one stream"),
 };
