@@ -1,10 +1,13 @@
 #!/usr/bin/env python3
 """Records what clients of a cluster see, for `brokersim check`.
 
-usage: recorder.py HOST:PORT TOPIC COUNT [GROUP [MEMBERS]]
+usage: recorder.py [-F PROPERTIES] HOST:PORT TOPIC COUNT [GROUP [MEMBERS]]
+
+PROPERTIES is the file that kcat -F takes, for TLS and SASL.
 
 Uses kafka-python. To record a program of yours, call begin() and ends(), then send() where it
 sends, and drain() at the end. Use Member in place of KafkaConsumer to record a consumer group.
+On a secured cluster call secure() first.
 """
 import contextlib
 import ctypes
@@ -12,6 +15,8 @@ import io
 import json
 import multiprocessing
 import os
+import re
+import ssl
 import sys
 import threading
 import time
@@ -20,6 +25,7 @@ from collections.abc import Callable, Iterable, Iterator
 from typing import Any
 
 from kafka import KafkaConsumer, KafkaProducer, TopicPartition  # type: ignore
+from kafka.conn import BrokerConnection, ConnectionStates, get_ip_port_afi  # type: ignore
 from kafka.errors import (  # type: ignore
     CommitFailedError, KafkaError, NoBrokersAvailable, NodeNotReadyError, OffsetOutOfRangeError,
     UnrecognizedBrokerVersion)
@@ -30,6 +36,7 @@ os.register_at_fork(before=OUTPUT.acquire, after_in_parent=OUTPUT.release,
                     after_in_child=OUTPUT.release)
 LOWEST_ACKED: dict[TopicPartition, ctypes.c_int64] = {}  # in memory that forked processes share
 OLD_ENDS: dict[TopicPartition, int] = {}  # lower offsets hold the records of earlier runs
+SECURITY: dict[str, Any] = {}  # the options of kafka-python that secure() has read
 CONNECT_SECONDS = 30
 IDLE_SECONDS = 120  # the command gives up on a group that handles nothing for this long
 OFFSET_COMMIT, OFFSET_FETCH, JOIN_GROUP, SYNC_GROUP, DELETE_GROUPS = 8, 9, 11, 14, 42
@@ -51,19 +58,105 @@ def begin() -> None:
     write(format="brokersim-history/1", config={"acks": "all", "idempotent": False})
 
 
+def read_properties(path: str) -> dict[str, str]:
+    """Reads the file as kcat does. No error quotes a line, which may hold a secret."""
+    with open(path, "rb") as file:
+        content = file.read()
+    is_wide = content[:2] in (b"\xff\xfe", b"\xfe\xff")
+    found: dict[str, str] = {}
+    lines = content.decode("utf-16" if is_wide else "utf-8-sig").splitlines()
+    for number, line in enumerate(lines):
+        line = re.sub(r"\\([:=])", r"\1", line.strip())
+        if setting := re.fullmatch(r"([\w.]+)(?:=|\s+=\s*)(.*)", line):
+            name, value = setting.groups()
+            found["sasl.mechanisms" if name == "sasl.mechanism" else name] = value
+            if name == "sasl.jaas.config":
+                for word, _, quoted in re.findall(r"""\b(username|password)\s*=\s*(["'])(.*?)\2""",
+                                                  value):
+                    found[f"sasl.{word}"] = quoted
+        elif line and not line.startswith("#"):
+            sys.exit(f"{path}:{number + 1}: write one property=value in each line, as for kcat -F")
+    return found
+
+
+def tls_context(given: dict[str, str]) -> ssl.SSLContext:
+    for name in given:
+        if re.fullmatch(r"ssl\.((key|trust)store\..*|(key|certificate)\.pem|crl\.location)", name):
+            sys.exit(f"the recorder cannot use {name}; name PEM files with ssl.ca.location, "
+                     "ssl.certificate.location and ssl.key.location")
+    authority = given.get("ssl.ca.location", "probe")
+    place = {} if authority == "probe" else \
+        {"capath" if os.path.isdir(authority) else "cafile": authority}
+    context = ssl.create_default_context(cadata=given.get("ssl.ca.pem"), **place)  # type: ignore
+    verifies = given.get("enable.ssl.certificate.verification", "").lower() not in \
+        ("false", "f", "0")
+    context.check_hostname = verifies and \
+        given.get("ssl.endpoint.identification.algorithm", "https").lower() == "https"
+    context.verify_mode = ssl.CERT_REQUIRED if verifies else ssl.CERT_NONE
+    if "ssl.certificate.location" in given:
+        context.load_cert_chain(given["ssl.certificate.location"], given.get("ssl.key.location"),
+                                given.get("ssl.key.password", ""))
+    if "ssl.cipher.suites" in given:
+        context.set_ciphers(given["ssl.cipher.suites"])
+    return context
+
+
+def secure(path: str) -> dict[str, Any]:
+    """Makes all clients of this module use a file for kcat -F. Returns the options for your own."""
+    try:
+        given = read_properties(path)
+        protocol = given.get("security.protocol", "plaintext").upper()
+        SECURITY.clear()
+        SECURITY.update(security_protocol=protocol)
+        if protocol.endswith("SSL"):
+            SECURITY.update(ssl_context=tls_context(given))
+    except (OSError, UnicodeError) as error:
+        sys.exit(f"{path}, or a file that it names, cannot be read: "
+                 f"{getattr(error, 'strerror', None) or 'it is not UTF-8'}")
+    if protocol.startswith("SASL"):
+        SECURITY.update(sasl_mechanism=given.get("sasl.mechanisms", "GSSAPI"),
+                        sasl_plain_username=given.get("sasl.username"),
+                        sasl_plain_password=given.get("sasl.password"),
+                        sasl_kerberos_service_name=given.get("sasl.kerberos.service.name", "kafka"))
+    return dict(SECURITY)
+
+
+def refusal(broker: str) -> str:
+    """Why the broker does not let this client in. kafka-python only logs it, and tries again."""
+    states: list[str] = []
+    probe = BrokerConnection(*get_ip_port_afi(broker), **SECURITY, api_version=None,
+                             state_change_callback=lambda *_: states.append(probe.state))
+    try:
+        if probe.connect_blocking(3):
+            return ""
+    except ssl.SSLCertVerificationError as error:
+        return f"its certificate is not trusted: {error.verify_message}"
+    except ssl.SSLError as error:
+        return f"it refuses TLS, or the certificate of the client: {error.reason}"
+    except KafkaError:
+        pass  # the words of the broker may repeat the password
+    finally:
+        probe.close()
+    return "it refuses the login" if ConnectionStates.AUTHENTICATING in states else ""
+
+
 def connect(kind: Any, brokers: str, **options: object) -> Any:
     """kafka-python takes a starting broker, which closes connections, for a very old one."""
     deadline = time.monotonic() + CONNECT_SECONDS
+    first = (brokers.split(",") if isinstance(brokers, str) else brokers)[0]
     while time.monotonic() < deadline:
+        if SECURITY and refusal(first) and (reason := refusal(first)):  # once, it may have crashed
+            sys.exit(f"cannot connect to {first}: {reason}")
         try:
-            client = kind(bootstrap_servers=brokers, **options)
+            client = kind(bootstrap_servers=brokers, **{**SECURITY, **options})
             if client.config["api_version"] >= (0, 10):
                 return client
             client.close()
         except (NoBrokersAvailable, NodeNotReadyError, UnrecognizedBrokerVersion):
             pass
         time.sleep(0.2)
-    raise NoBrokersAvailable(f"{brokers} has not served for {CONNECT_SECONDS} s")
+    raise NoBrokersAvailable(f"{brokers} has not served for {CONNECT_SECONDS} s; does it need "
+                             "TLS or SASL?")
 
 
 def lowest_acked(place: TopicPartition) -> ctypes.c_int64:
@@ -224,7 +317,7 @@ class Member(KafkaConsumer):  # type: ignore
     def __init__(self, *topics: str, name: str = "", **options: Any):
         if not options.get("group_id") or options.get("value_deserializer"):
             raise ValueError("a Member needs a group_id, and takes no value_deserializer")
-        super().__init__(*topics, **options)
+        super().__init__(*topics, **{**SECURITY, **options})
         self.name = name or f"member-{uuid.uuid4().hex[:8]}"
         self.subscribed: list[str] = []
         self.is_reading = False
@@ -416,6 +509,9 @@ def main(brokers: str, topic: str, count: str, group: str = "", members: str = "
 
 
 if __name__ == "__main__":
+    if sys.argv[1:2] == ["-F"] and len(sys.argv) > 2:
+        secure(sys.argv[2])
+        del sys.argv[1:3]
     if not 4 <= len(sys.argv) <= 6 or not all(map(str.isdigit, sys.argv[3::2])):
         sys.exit(__doc__)
     main(*sys.argv[1:])
