@@ -59,7 +59,8 @@ constexpr RuleRow rows[] = {
      "A producer committed although another one had taken over its transactional id."},
     {"INPUT_SKIPPED",
      "A read-process-write loop committed past an input that no committed transaction handled."},
-    {"INPUT_REPEATED", "Two committed transactions of a read-process-write loop handled one input."},
+    {"INPUT_REPEATED",
+     "A read-process-write loop handled one input in two committed transactions."},
 };
 // clang-format on
 

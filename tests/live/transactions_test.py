@@ -52,7 +52,8 @@ class CommitsOneBatch(Sound):
 
 
 class NeverFences(Sound):
-    workload = {"transaction_aborts": 0, "transaction_time": "200ms", "messages": 60, "rate": "20/s"}
+    workload = {"transaction_aborts": 0, "transaction_time": "200ms", "messages": 60,
+                "rate": "20/s"}
     script = [zombie("client(p1)")]
 
     def is_fenced(self, producer):
