@@ -85,8 +85,10 @@
 //   J22 passed: a message that shares the fate of its transaction and is not visible, although a
 //       later drain covers its offset, or the offset was overtaken; the log must not be compacted,
 //       deleted or beyond its budget. A transaction of unknown outcome has committed if a message
-//       of it was read as committed, and else has aborted if one was passed. Its offsets are a
-//       commit (J17) that takes effect with it.
+//       of it was read as committed, and else has aborted if one was passed. Otherwise it has
+//       committed if a stable OffsetFetch, after the first of its key, gives another offset than
+//       that one, which no other call can have written. Its offsets are a commit (J17) that takes
+//       effect with it.
 //   J23 An input is a record that a transaction handles, in a group that sends offsets. Inputs
 //       prove nothing for a deleted topic, or after a legal loss of records or offsets.
 // Deleting a topic removes its records: they are not lost, and no client has to read them. A topic

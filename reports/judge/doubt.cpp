@@ -118,6 +118,15 @@ std::string transaction_caveats(const History& history, const Judgement& judgeme
                    : "";
     }
     std::string text;
+    if (judgement.transactions.visible > 0 && !history.config.transactional &&
+        std::ranges::contains(history.ops(), OpKind::begin_transaction, &History::Op::kind) &&
+        std::ranges::none_of(history.ops(), [](const History::Op& op) {
+            return op.kind == OpKind::commit_transaction && op.type == OpType::invoke;
+        })) {
+        text =
+            "no commit has an \"invoke\": a transaction without an end may have committed, and "
+            "reads before a commit may be missed\n";
+    }
     for (auto const& [code, advice] :
          {std::pair{Code::lost_acked,
                     "a drain must read up to the high watermark; the last stable offset, which a "

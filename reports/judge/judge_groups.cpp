@@ -33,6 +33,8 @@ struct ReadPartition {
     ProcessId owner = none;  // the member that got it last
     std::int64_t generation = absent;
     bool is_vacant = true;  // that member has given it up
+    /// By slot, the handling in a transaction whose outcome nothing shows.
+    std::map<std::uint32_t, std::uint32_t> in_doubt{};
 };
 
 class GroupWalk {
@@ -219,8 +221,9 @@ private:
             return;
         }
         bool const receives = op.kind == OpKind::poll || !group_.has_polls;
-        bool const handles = (op.kind == OpKind::handle || !group_.has_handling) &&
-                             tables_.outcome_of(call) == OpType::ok;
+        OpType const handles = op.kind == OpKind::handle || !group_.has_handling
+                                   ? tables_.outcome_of(call)
+                                   : OpType::fail;
         if (receives) {
             locate(call, op, part);
             settle(op, part.key, records.back().offset + 1);
@@ -234,7 +237,9 @@ private:
             if (slot != none && receives) {
                 read.fates.receive(slot, call.completed);
             }
-            if (slot != none && handles) {
+            if (slot != none && handles == OpType::info) {
+                read.in_doubt.emplace(slot, call.completed);
+            } else if (slot != none && handles == OpType::ok) {
                 using Handler = RecordFates::Handler;
                 read.fates.handle(slot, call.completed, held.origin,
                                   is_zombie ? Handler::zombie : Handler::owner);
@@ -281,6 +286,9 @@ private:
         for (KeyId key = 0; key < tables_.keys.size(); ++key) {
             if (read_keys_.contains(key) || is_subscribed(key)) {
                 RecordFates& of_key = partition(key).fates;
+                for (const auto& [slot, op] : partition(key).in_doubt) {
+                    of_key.may_have_handled(slot, op);
+                }
                 report_runs(tables_, group_, key, of_key.conclude(), findings_);
                 fates[key] = &of_key;
             }

@@ -103,7 +103,7 @@ struct CompletedPoll {
 
 /// What readers show of a transaction (J22). Each member is `none` if there is no such thing.
 struct Visibility {
-    std::uint32_t first_read = none;  // the first op that read a message of it as committed
+    std::uint32_t first_read = none;  // the first op that showed it to be committed
     std::uint32_t shown = none;       // the first message of it that is visible
     std::uint32_t passed = none;      // the first message of it that readers passed
 };
@@ -317,6 +317,7 @@ private:
     /// Adds to `dependencies` what a transaction reads from another one before its own commit.
     void see_committed_read(std::uint32_t position, KeyId key, History::Range records,
                             std::vector<EarlyRead>& dependencies);
+    void see_fetched_offsets(const ConsumerGroup& group);
     void see_cycles(const std::vector<EarlyRead>& dependencies);
     [[nodiscard]] bool is_passed(const Message& message, const Transaction& transaction) const;
 

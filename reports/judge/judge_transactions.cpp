@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <boost/graph/compressed_sparse_row_graph.hpp>
 #include <boost/graph/strong_components.hpp>
+#include <map>
+#include <set>
 
 namespace brokersim::reports {
 
@@ -109,6 +111,54 @@ void Tables::see_transactions() {
             } else if (visibility.passed == none && send.shares_fate &&
                        is_passed(message, pairing.transactions[index])) {
                 visibility.passed = i;
+            }
+        }
+    }
+    for (const ConsumerGroup& group : roster.groups()) {
+        if (group.has_transactions && history.config.realtime &&
+            history.config.unknown.commits != Choice::yes) {
+            see_fetched_offsets(group);
+        }
+    }
+}
+
+void Tables::see_fetched_offsets(const ConsumerGroup& group) {
+    // The positions at which calls began to write an offset, ascending; 0: outside transactions.
+    std::map<std::pair<KeyId, std::int64_t>, std::set<std::uint32_t>> writers;
+    if (std::ranges::none_of(group.calls, [&](const Call& call) {
+            return history.ops()[call.began()].is_transactional && outcome_of(call) == OpType::info;
+        })) {
+        return;
+    }
+    for (const Call& call : group.calls) {
+        const History::Op& op = history.ops()[call.last_op()];
+        if (op.kind == OpKind::commit && outcome_of(call) != OpType::fail) {
+            if (offsets_of(history, call).empty()) {
+                return;  // it may have written any
+            }
+            for (const auto& [key, offset] : offsets_of(history, call)) {
+                writers[{key, offset}].insert(op.is_transactional ? call.began() : 0);
+            }
+        }
+    }
+    std::map<KeyId, std::pair<std::uint32_t, std::int64_t>> first_answers;
+    for (const Call& call : group.calls) {
+        const History::Op& op = history.ops()[call.last_op()];
+        if (op.kind != OpKind::committed || op.type != OpType::ok || op.reads_uncommitted) {
+            continue;
+        }
+        for (const auto& [key, offset] : history.key_offsets(op)) {
+            // The first answer may be from before the history.
+            auto const [answered, first] =
+                first_answers.try_emplace(key, call.completed, offset).first->second;
+            const std::set<std::uint32_t>& began = writers[{key, offset}];
+            if (first == offset || answered >= call.began() || began.empty() || began.contains(0) ||
+                began.lower_bound(call.completed) != std::next(began.begin())) {
+                continue;
+            }
+            if (std::uint32_t const index = pairing.transaction_of(*began.begin());
+                outcome_of(index) == OpType::info) {
+                visibilities[index].first_read = call.completed;
             }
         }
     }

@@ -66,6 +66,13 @@ void RecordFates::handle(std::uint32_t slot, std::uint32_t op, const Origin& ori
     fate.by_zombie = handler == Handler::zombie;
 }
 
+void RecordFates::may_have_handled(std::uint32_t slot, std::uint32_t op) {
+    Fate& fate = at(slot);
+    if (fate.last_handled == none && fate.blame.cause != Cause::not_reached) {
+        fate.last_handled = op;
+    }
+}
+
 Cause RecordFates::settled(std::uint32_t slot) const {
     Cause const cause = of(slot).blame.cause;
     if (cause == Cause::not_reached) {

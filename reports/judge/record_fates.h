@@ -73,6 +73,8 @@ public:
     /// A member receives the record in the poll at `op`.
     void receive(std::uint32_t slot, std::uint32_t op);
     void handle(std::uint32_t slot, std::uint32_t op, const Origin& origin, Handler handler);
+    /// Call it after all handling. It counts only if the group has passed the record without any.
+    void may_have_handled(std::uint32_t slot, std::uint32_t op);
     /// Settles the causes, and returns the runs of records that were handled never or again.
     [[nodiscard]] std::vector<Run> conclude();
 

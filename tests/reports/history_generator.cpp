@@ -117,6 +117,8 @@ private:
                                                     "handle",
                                                     "handle",
                                                     "handle",
+                                                    "committed",
+                                                    "committed",
                                                     "rare"};
         static const std::vector<std::string> rare{"commit", "delete_group", "reset"};
         std::string f =

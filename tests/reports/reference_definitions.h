@@ -184,14 +184,15 @@ struct Reference {
     bool uncommitted(int pos) const;
     std::vector<Obs> committed_reads(const Msg& m) const;
     bool passed(const Msg& m) const;
-    std::string outcome(int began) const;
+    bool has_fetched_offsets(int began) const;
+    std::string outcome(int began, bool by_offsets = true) const;
     int fenced_by(const Json& process, int pos) const;
     bool precedes_commit(int pos, int began) const;
     /// The transaction that this read puts after that of `m`, or -1.
     int dependent(const Msg& m, const Obs& read) const;
     void early_read(const Msg& m);
     void transaction_rules();
-    std::vector<GroupCall> calls(const std::string& f) const;
+    std::vector<GroupCall> calls(const std::string& f, bool by_offsets = true) const;
     void input_rules(const std::string& key);
     std::string transaction_sums() const;
 

@@ -147,7 +147,38 @@ bool Reference::passed(const Msg& m) const {
     return !m.written_at.is_null() && overtaken(m.key, m.written_at.get<Offset>());
 }
 
-std::string Reference::outcome(int began) const {
+bool Reference::has_fetched_offsets(int began) const {
+    std::vector<GroupCall> writes = calls("send_offsets", false);
+    writes.append_range(calls("commit", false));
+    std::erase_if(writes, [](const GroupCall& call) { return call.outcome == "fail"; });
+    std::vector<GroupCall> answers = calls("committed");
+    std::erase_if(answers,
+                  [&](const auto& call) { return call.outcome != "ok" || uncommitted(call.last); });
+    if (!realtime || std::ranges::any_of(writes, [](auto& call) { return call.offsets.empty(); })) {
+        return false;
+    }
+    for (const GroupCall& answer : answers) {
+        for (const auto& [key, offset] : answer.offsets.items()) {
+            const GroupCall& first = *std::ranges::find_if(
+                answers, [&](const GroupCall& call) { return call.offsets.contains(key); });
+            std::vector<int> writers;
+            for (const GroupCall& write : writes) {
+                bool const is_plain = at(write.last)["f"] == "commit";
+                if (get(write.offsets, key.c_str()) == offset &&
+                    (is_plain || write.began < answer.last)) {
+                    writers.push_back(is_plain ? -1 : latest_begin(write.began));
+                }
+            }
+            if (first.offsets[key] != offset && first.last < answer.began &&
+                writers == std::vector{began}) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+std::string Reference::outcome(int began, bool by_offsets) const {
     auto const any = [&](auto holds) {
         return std::ranges::any_of(msgs, [&](const Msg& m) { return m.txn == began && holds(m); });
     };
@@ -157,6 +188,7 @@ std::string Reference::outcome(int began) const {
     }
     return any([&](const Msg& m) { return !committed_reads(m).empty(); }) ? "ok"
            : any([&](const Msg& m) { return passed(m); })                 ? "fail"
+           : by_offsets && has_fetched_offsets(began)                     ? "ok"
                                                                           : "info";
 }
 
@@ -272,7 +304,7 @@ void Reference::transaction_rules() {
     }
 }
 
-std::vector<GroupCall> Reference::calls(const std::string& f) const {
+std::vector<GroupCall> Reference::calls(const std::string& f, bool by_offsets) const {
     std::vector<GroupCall> found;
     for (int pos = 0; pos < size(); ++pos) {
         if (at(pos)["f"] != f) {
@@ -294,8 +326,8 @@ std::vector<GroupCall> Reference::calls(const std::string& f) const {
         int const began = f == "send_offsets" ? latest_begin(call.began)
                           : f == "handle"     ? open_txn(call.began)
                                               : -1;
-        if (began >= 0 && call.outcome != "fail" && outcome(began) != "ok") {
-            call.outcome = outcome(began);
+        if (began >= 0 && call.outcome != "fail" && outcome(began, by_offsets) != "ok") {
+            call.outcome = outcome(began, by_offsets);
         }
     }
     std::ranges::sort(found, {}, &GroupCall::last);
