@@ -65,8 +65,14 @@ def read_properties(path: str) -> dict[str, str]:
     is_wide = content[:2] in (b"\xff\xfe", b"\xfe\xff")
     found: dict[str, str] = {}
     lines = content.decode("utf-16" if is_wide else "utf-8-sig").splitlines()
+    unfinished = ""
     for number, line in enumerate(lines):
-        line = re.sub(r"\\([:=])", r"\1", line.strip())
+        line, unfinished = unfinished + re.sub(r"\\([:=])", r"\1", line.strip()), ""
+        if line.startswith("sasl.jaas.config") and "\\" in line:
+            if "\\" in (unfinished := line.removesuffix("\\")):
+                sys.exit(f"{path}:{number + 1}: for a login with escapes, write sasl.username and "
+                         "sasl.password without them")
+            continue
         if setting := re.fullmatch(r"([\w.]+)(?:=|\s+=\s*)(.*)", line):
             name, value = setting.groups()
             found["sasl.mechanisms" if name == "sasl.mechanism" else name] = value
@@ -114,7 +120,13 @@ def secure(path: str) -> dict[str, Any]:
         sys.exit(f"{path}, or a file that it names, cannot be read: "
                  f"{getattr(error, 'strerror', None) or 'it is not UTF-8'}")
     if protocol.startswith("SASL"):
-        SECURITY.update(sasl_mechanism=given.get("sasl.mechanisms", "GSSAPI"),
+        mechanism = given.get("sasl.mechanisms", "GSSAPI")
+        if mechanism not in ("GSSAPI", "PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512"):
+            sys.exit(f"{path}: sasl.mechanisms must be PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or "
+                     "GSSAPI")
+        if mechanism != "GSSAPI" and not {"sasl.username", "sasl.password"} <= given.keys():
+            sys.exit(f"{path}: {mechanism} needs sasl.username and sasl.password")
+        SECURITY.update(sasl_mechanism=mechanism,
                         sasl_plain_username=given.get("sasl.username"),
                         sasl_plain_password=given.get("sasl.password"),
                         sasl_kerberos_service_name=given.get("sasl.kerberos.service.name", "kafka"))

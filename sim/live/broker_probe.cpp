@@ -82,8 +82,10 @@ private:
     }
 
     [[nodiscard]] std::string why_silent() const {
-        constexpr std::string_view remedy =
-            "; --properties names a file for kcat -F with its security.protocol";
+        std::string_view const remedy =
+            access_.properties.empty()
+                ? "; --properties names a file for kcat -F with its security.protocol"
+                : "; check security.protocol";
         if (text_.contains("Invalid response size 3525")) {  // the head of a TLS alert
             return fmt::format("it asks for TLS{}", remedy);
         }

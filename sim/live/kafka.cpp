@@ -1,6 +1,7 @@
 // Opens and closes clients of librdkafka.
 #include "sim/live/kafka.h"
 
+#include "files/escape.h"
 #include "sim/process/exit_code.h"
 
 #include <fmt/core.h>
@@ -157,8 +158,9 @@ KafkaClient connect_kafka(rd_kafka_type_t type, const KafkaAccess& access, const
     }
     KafkaClient client{rd_kafka_new(type, conf, why.data(), why.size())};
     if (client == nullptr) {
-        rd_kafka_conf_destroy(conf);
-        fail_with(ExitCode::unsupported, "librdkafka: {}", access.without_secrets(why.data()));
+        // Leak `conf`: librdkafka 2.0 has freed its interceptors, and would free them again.
+        fail_with(access.properties.empty() ? ExitCode::unsupported : ExitCode::usage,
+                  "librdkafka: {}", visible(access.without_secrets(why.data())));
     }
     return client;
 }

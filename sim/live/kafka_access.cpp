@@ -14,6 +14,7 @@
 #include <memory>
 #include <ranges>
 #include <re2/re2.h>
+#include <utility>
 
 namespace brokersim {
 namespace {
@@ -71,11 +72,17 @@ PropertiesFile parse_properties(std::string_view text, std::string_view name) {
     std::unique_ptr<rd_kafka_conf_t, decltype(&rd_kafka_conf_destroy)> const trial{
         rd_kafka_conf_new(), rd_kafka_conf_destroy};
     PropertiesFile file;
+    std::string unfinished;  // only Java continues a line, and a password of kcat may end like one
     for (auto const [index, raw] : text | std::views::split('\n') | std::views::enumerate) {
         auto const refuse = [&](std::string_view why) {
             fail_with(ExitCode::usage, "{}:{}: {}", name, index + 1, why);
         };
-        std::string line = boost::trim_copy(std::string{raw.begin(), raw.end()});
+        std::string line =
+            std::exchange(unfinished, {}) + boost::trim_copy(std::string{raw.begin(), raw.end()});
+        if (line.starts_with("sasl.jaas.config") && line.ends_with('\\')) {
+            unfinished = line.substr(0, line.size() - 1);
+            continue;
+        }
         boost::replace_all(line, "\\:", ":");
         boost::replace_all(line, "\\=", "=");
         std::string key;
@@ -85,6 +92,9 @@ PropertiesFile parse_properties(std::string_view text, std::string_view name) {
         }
         if (!RE2::FullMatch(line, setting, &key, &written)) {
             refuse("write one property=value in each line, as for kcat -F");
+        }
+        if (key == "sasl.jaas.config" && written.contains('\\')) {
+            refuse("for a login with escapes, write sasl.username and sasl.password without them");
         }
         for (const auto& [property, value] : translated(key, written)) {
             std::array<char, 512> why{};
@@ -102,6 +112,9 @@ PropertiesFile parse_properties(std::string_view text, std::string_view name) {
                                                  : boost::replace_all_copy(std::string{why.data()},
                                                                            value, "***")));
             } else if (property == "bootstrap.servers" || property == "metadata.broker.list") {
+                if (value.contains('@')) {
+                    refuse("an address is HOST:PORT; the login is sasl.username and sasl.password");
+                }
                 file.access.brokers = value;
             } else if (concerns_connections(property)) {
                 file.access.properties.emplace_back(property, value);

@@ -118,6 +118,16 @@ class TestSecured(Live):
         said = self.live(scenario(), "-F", properties, code=75)
         assert reason in said and "horse" not in said
 
+    @pytest.mark.parametrize("changed, reason", [
+        ({"ssl_ca_location": "missing.pem"}, "ssl.ca.location"),
+        ({"sasl_mechanisms": "SCRAM-SHA512"}, "mechanism"),
+        ({"sasl_password": None}, "sasl.password")])
+    def test_mistake_in_the_properties_is_named(self, changed, reason):
+        properties = self.secure(**changed)
+        assert reason in self.live(scenario(), "-F", properties, code=2)
+        said = self.record(properties).stderr
+        assert "Traceback" not in said and (reason in said or "cannot be read" in said)
+
     def test_certificate_of_another_host(self):
         properties = self.secure(gate=Gate(self.folder, "DNS:elsewhere.invalid"))
         assert "it must name that host" in self.live(scenario(), "-F", properties, code=75)

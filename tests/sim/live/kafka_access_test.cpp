@@ -26,7 +26,7 @@ TEST_CASE("properties: the login of a Java client is understood", "[live]") {
     KafkaAccess const access =
         parse_properties(
             "sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule "
-            "required username\\=\"al\" password='p\"w';\n",
+            "required \\\r\n  username\\=\"al\" \\\n  password='p\"w';\n",
             "f")
             .access;
 
@@ -42,6 +42,8 @@ TEST_CASE("properties: an error names its line, and no value", "[live]") {
         {"security.protocol=hunter2", "security.protocol"},
         {"ssl.truststore.password=hunter2", "Java"},
         {"sasl.jaas.config=Krb5LoginModule required keyTab=hunter2", "JAAS"},
+        {R"(sasl.jaas.config=Module required username="al" password="hunter2\\"";)", "escapes"},
+        {"bootstrap.servers=al:hunter2@host:1", "HOST:PORT"},
         {"sasl.pasword=hunter2", "sasl.pasword"},
     }));
     CHECK_THROWS_WITH(parse_properties("acks=1\n" + line, "f"), Catch::StartsWith("f:2: ") &&
