@@ -68,9 +68,9 @@ public:
         });
     }
 
-    AdminOutcome delete_group() {
+    AdminOutcome delete_group(std::int32_t coordinator) {
         rd_kafka_DeleteGroup_t* group = rd_kafka_DeleteGroup_new(group_);
-        rd_kafka_DeleteGroups(client_.get(), &group, 1, nullptr, queue_.get());
+        rd_kafka_DeleteGroups(client_.get(), &group, 1, aimed_at(coordinator).get(), queue_.get());
         rd_kafka_DeleteGroup_destroy(group);
         return outcome([](rd_kafka_event_t* answer) {
             std::size_t count = 0;
@@ -80,8 +80,9 @@ public:
         });
     }
 
-    AdminOutcome describe() {
-        rd_kafka_DescribeConsumerGroups(client_.get(), &group_, 1, nullptr, queue_.get());
+    AdminOutcome describe(std::int32_t coordinator) {
+        rd_kafka_DescribeConsumerGroups(client_.get(), &group_, 1, aimed_at(coordinator).get(),
+                                        queue_.get());
         return outcome([](rd_kafka_event_t* answer) {
             std::size_t count = 0;
             const auto* const* const groups =
@@ -102,6 +103,19 @@ public:
     }
 
 private:
+    using Options =
+        std::unique_ptr<rd_kafka_AdminOptions_t, decltype(&rd_kafka_AdminOptions_destroy)>;
+
+    /// If librdkafka 2.0 looks for the coordinator itself, it aborts the process when it then
+    /// cannot send the request, such as to a broker without that API.
+    [[nodiscard]] Options aimed_at(std::int32_t broker) const {
+        Options options{rd_kafka_AdminOptions_new(client_.get(), RD_KAFKA_ADMIN_OP_ANY),
+                        rd_kafka_AdminOptions_destroy};
+        std::array<char, 128> why{};
+        rd_kafka_AdminOptions_set_broker(options.get(), broker, why.data(), why.size());
+        return options;
+    }
+
     static KafkaList list_of(const broker::Topics& topics,
                              const std::vector<std::int64_t>& offsets) {
         KafkaList list{rd_kafka_topic_partition_list_new(0)};
@@ -155,6 +169,10 @@ std::string LiveGroups::uncoordinated() const {
     return found == coordinators_.end() ? "" : names_.begin()[found - coordinators_.begin()];
 }
 
+std::int32_t LiveGroups::coordinator_id(std::uint32_t group) const {
+    return stage_.direct[coordinators_[group].value_or(0)].id;
+}
+
 void LiveGroups::watch_coordinators() {
     for (const std::string& name : names_) {
         Watch& watch = watches_.emplace_back();
@@ -195,12 +213,12 @@ void LiveGroups::administer(std::uint32_t element, std::uint32_t group, GroupAct
                             std::vector<std::int64_t> offsets) {
     Call& call = calls_.emplace_back(Call{element, group, action, std::move(offsets)});
     record(call, OpType::invoke);
-    call.outcome = std::async(std::launch::async, [this, &call] {
+    call.outcome = std::async(std::launch::async, [this, &call, id = coordinator_id(group)] {
         GroupClient admin{stage_.watch, names_[call.group]};
         return call.action == GroupAction::set_offsets
                    ? admin.set_offsets(setting_.topics, call.offsets)
-               : call.action == GroupAction::delete_group ? admin.delete_group()
-               : call.action == GroupAction::describe     ? admin.describe()
+               : call.action == GroupAction::delete_group ? admin.delete_group(id)
+               : call.action == GroupAction::describe     ? admin.describe(id)
                                                           : admin.list();
     });
 }
@@ -246,7 +264,8 @@ bool LiveGroups::read_final_offsets() {
 std::vector<std::string> LiveGroups::delete_all() const {
     std::vector<std::string> staying;
     for (std::uint32_t group = 0; group < names_.size(); ++group) {
-        if (GroupClient{stage_.watch, names_[group]}.delete_group() < AdminOutcome::absent) {
+        if (GroupClient{stage_.watch, names_[group]}.delete_group(coordinator_id(group)) <
+            AdminOutcome::absent) {
             staying.push_back(names_[group]);
         }
     }

@@ -71,6 +71,7 @@ private:
         std::future<AdminOutcome> outcome{};
     };
 
+    [[nodiscard]] std::int32_t coordinator_id(std::uint32_t group) const;
     /// Returns whether the call has ended.
     bool look_at(Call& call);
     /// Records a request that may change offsets.
