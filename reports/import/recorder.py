@@ -136,8 +136,8 @@ def secure(path: str) -> dict[str, Any]:
 def refusal(broker: str) -> str:
     """Why the broker does not let this client in. kafka-python only logs it, and tries again."""
     states: list[str] = []
-    probe = BrokerConnection(*get_ip_port_afi(broker), **SECURITY, api_version=None,
-                             state_change_callback=lambda *_: states.append(probe.state))
+    probe: Any = BrokerConnection(*get_ip_port_afi(broker), **SECURITY, api_version=None,
+                                  state_change_callback=lambda *_: states.append(probe.state))
     try:
         if probe.connect_blocking(3):
             return ""

@@ -86,9 +86,6 @@ private:
             access_.properties.empty()
                 ? "; --properties names a file for kcat -F with its security.protocol"
                 : "; check security.protocol";
-        if (text_.contains("Invalid response size 3525")) {  // the head of a TLS alert
-            return fmt::format("it asks for TLS{}", remedy);
-        }
         if (text_.starts_with("Disconnected") || text_.contains("unexpected eof")) {
             return fmt::format(
                 "it closes the connection, as brokers do that ask for authentication or TLS{}",
