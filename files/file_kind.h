@@ -16,7 +16,7 @@ enum class FileKind : std::uint8_t {
     patch,
 };
 
-/// What may precede the first operation of a Jepsen history.
+/// The characters that may precede the first operation of a Jepsen history.
 inline constexpr std::string_view edn_openers = "[({, \t\n";
 /// Whether the text begins as a Jepsen history does, and no JSON can.
 bool begins_as_edn(std::string_view text);

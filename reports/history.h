@@ -91,7 +91,7 @@ struct Unknown {
     friend bool operator==(const Unknown&, const Unknown&) = default;
 };
 
-/// What the judge must know about the recorder and the producers. A send may override `acks`,
+/// The settings of the recorder and of the producers. A send may override `acks`,
 /// `idempotent` and `transactional`.
 struct Config {
     Acks acks = Acks::all;

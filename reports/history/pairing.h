@@ -73,7 +73,7 @@ struct Transaction {
     std::uint32_t commit_answered = none;  // the first completion of one
     /// The init_transactions that had fenced the process before the commit could begin.
     std::uint32_t fenced_by = none;
-    /// What its producer was told. acked: it committed. failed: it aborted, or never committed.
+    /// The outcome as its producer saw it. acked: committed. failed: aborted, or never committed.
     Status status = Status::indeterminate;
     bool is_one_send = false;  // it has no ops of its own
     bool has_writes = false;   // a send shares its fate, or the coordinator took its offsets

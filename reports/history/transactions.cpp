@@ -67,7 +67,7 @@ private:
         std::uint32_t began;
         std::uint32_t answered;
     };
-    /// What the calls of a transaction have shown, short of a success.
+    /// The commits and aborts of a transaction, until one of them succeeds.
     struct Attempts {
         std::uint32_t open_commits = 0;
         bool may_have_committed = false;  // a commit has an unknown outcome

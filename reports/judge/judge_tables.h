@@ -101,7 +101,7 @@ struct CompletedPoll {
     bool reads_uncommitted;
 };
 
-/// What readers show of a transaction (J22). Each member is `none` if there is no such thing.
+/// The evidence of readers about a transaction (J22). A member is `none` without such evidence.
 struct Visibility {
     std::uint32_t first_read = none;  // the first op that showed it to be committed
     std::uint32_t shown = none;       // the first message of it that is visible

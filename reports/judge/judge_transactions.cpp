@@ -1,4 +1,4 @@
-// What readers show of each transaction (J22), and rules 30 to 32.
+// Decides transactions of unknown outcome from the reads (J22), and checks rules 30 to 32.
 #include "reports/judge/judge_rules.h"
 
 #include <algorithm>

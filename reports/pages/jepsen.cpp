@@ -291,7 +291,7 @@ private:
         return out;
     }
 
-    /// What the judge needs to know of a send, beyond the header.
+    /// The EDN keys for the settings in which a send differs from the header.
     [[nodiscard]] std::string settings_of(const Send& send) const {
         std::string text = send.is_transactional ? ", :transactional true" : "";
         if (send.acks == Acks::one) {

@@ -120,7 +120,7 @@ MessageIdentity identity_of(const rd_kafka_message_t& message) {
         MessageIdentity{broker::hash_bytes(value), 0, static_cast<std::uint32_t>(value.size())});
 }
 
-/// What members and producers have in common. Neither destroys its clients, which may take long
+/// The base of members and of producers. Neither destroys its clients, which may take long
 /// without a coordinator.
 class OrderedApplication {
 public:
@@ -155,7 +155,7 @@ public:
     }
 
 protected:
-    /// What goes on while the application works or stalls.
+    /// Called repeatedly while the application works or stalls.
     virtual void meanwhile() {}
 
     /// Takes the newest orders, and returns only when they let the application run.

@@ -16,7 +16,7 @@ std::string wild_transactions(std::uint64_t seed);
 /// Transactions that read each other's messages at random.
 std::string entangled_transactions(std::uint64_t seed);
 
-/// What a broker with transactions may do wrong.
+/// The bugs that the model of a transaction coordinator can have.
 enum class TransactionBug : std::uint8_t {
     none,
     shows_aborted,
