@@ -121,6 +121,11 @@ private:
         if (mops.empty()) {
             return none;
         }
+        // The walk below visits every later send of the value, also those of other processes.
+        if (std::uint32_t const latest = open_[op.process].back();
+            is_open(latest) && has_list(pairing_.sends[latest], mops)) {
+            return latest;
+        }
         std::uint32_t message = pairing_.message_of_value[mops[0].value];
         for (; message != none; message = pairing_.messages[message].next) {
             std::uint32_t const index = pairing_.messages[message].send;
